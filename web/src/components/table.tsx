@@ -116,11 +116,25 @@ export function Table<Row>(props: TableProps<Row>) {
   );
 }
 
-/** The cell that names a row, with a muted id or address after it. */
-export function Name({ title, detail }: { title: ReactNode; detail?: ReactNode }) {
-  return (
+/**
+ * The cell that names a row, with a muted id or address after it.
+ * @param below such as its topic. Long names differ at their ends, so then both lines wrap.
+ */
+export function Name({
+  title,
+  detail,
+  below,
+}: Partial<Record<'title' | 'detail' | 'below', ReactNode>>) {
+  const name = (
     <span className="name">
       <span>{title}</span> {detail && <span className="name-detail">{detail}</span>}
     </span>
+  );
+  if (below === undefined) return name;
+  return (
+    <div className="whole-text two-lines">
+      {name}
+      <div className="muted">{below}</div>
+    </div>
   );
 }

@@ -20,9 +20,9 @@ import { JobDialog } from './job-dialog';
 
 const COLUMNS: Column<Job>[] = [
   {
-    header: 'Batch job',
+    header: 'Batch job and topic',
     wide: true,
-    cell: ({ id, name, tenant }) => (
+    cell: ({ id, name, tenant, topic }) => (
       <Name
         title={
           <Link to="/batch-jobs/$id" params={{ id }}>
@@ -30,11 +30,11 @@ const COLUMNS: Column<Job>[] = [
           </Link>
         }
         detail={tenant}
+        below={<TopicLink topic={topic} />}
       />
     ),
   },
   { header: 'Status', cell: (job) => <JobChips {...job} /> },
-  { header: 'Topic', cell: ({ topic }) => <TopicLink topic={topic} /> },
   { header: 'Output', secondary: true, cell: ({ files }) => (files ? 'Files' : 'Workers') },
   { header: 'Progress', numeric: true, cell: progressOf },
   {

@@ -171,9 +171,9 @@ function SchedulePanel({ schedule, onClose }: Closable & { schedule: Schedule })
 
 const COLUMNS: Column<Schedule>[] = [
   {
-    header: 'Schedule',
+    header: 'Schedule and topic',
     wide: true,
-    cell: ({ uid, id, tenant }) => (
+    cell: ({ uid, id, tenant, topic }) => (
       <Name
         title={
           <Link
@@ -185,10 +185,10 @@ const COLUMNS: Column<Schedule>[] = [
           </Link>
         }
         detail={tenant}
+        below={<TopicLink topic={topic} />}
       />
     ),
   },
-  { header: 'Topic', cell: ({ topic }) => <TopicLink topic={topic} /> },
   {
     header: 'When',
     cell: (schedule) => <When {...schedule} />,

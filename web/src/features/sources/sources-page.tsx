@@ -10,8 +10,9 @@ import { SourceDialog } from './source-dialog';
 
 const COLUMNS: Column<Source>[] = [
   {
-    header: 'Source',
-    cell: ({ id, name, tenant }) => (
+    header: 'Source and topic',
+    wide: true,
+    cell: ({ id, name, tenant, topic }) => (
       <Name
         title={
           <Link to="/sources/$id" params={{ id }}>
@@ -19,12 +20,12 @@ const COLUMNS: Column<Source>[] = [
           </Link>
         }
         detail={tenant}
+        below={<TopicLink topic={topic} />}
       />
     ),
   },
   { header: 'Health', cell: (source) => <SourceChip {...source} /> },
   { header: 'Provider', cell: ({ provider }) => PROVIDERS[provider] },
-  { header: 'Topic', cell: ({ topic }) => <TopicLink topic={topic} /> },
   {
     header: 'Last accepted',
     cell: ({ lastAcceptedAt }) => <Time value={lastAcceptedAt} relative />,

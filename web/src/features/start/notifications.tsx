@@ -16,7 +16,11 @@ function textOf({ event }: Event): string {
 
 const COLUMNS: Column<Event>[] = [
   { header: 'Time', cell: ({ event }) => <Time value={event.time as string} relative /> },
-  { header: 'Notification', wide: true, cell: textOf },
+  {
+    header: 'Notification',
+    wide: true,
+    cell: (row) => <div className="whole-text">{textOf(row).slice(0, 400)}</div>,
+  },
 ];
 
 /** The newest of Millrace's notifications. It needs the ability `findEvents`. */

@@ -1,8 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
 import { api } from '../../api/client';
-import { Chip, NONE, Time, TopicLink, type Column } from '../../components';
+import { Chip, Name, NONE, Time, TopicLink, type Column } from '../../components';
 import { formatCount, formatRelative } from '../../lib/format';
 import { GroupChip, GroupLink, StoppedAt, type Group } from '../groups/group';
 import { useSession } from '../session/session';
@@ -16,23 +15,13 @@ import { TopList } from './top-list';
 
 type Flow = Overview['flows']['data'][number];
 
-/** A name above its topic. Long names differ at their ends, so both wrap. */
-function Subject({ title, detail }: { title: ReactNode; detail: ReactNode }) {
-  return (
-    <div className="whole-text overview-subject">
-      {title}
-      <div className="muted">{detail}</div>
-    </div>
-  );
-}
-
 /** A team knows a queue of a consumer group as its service, whose page has the failures too. */
 function SubscriptionName({ concern, view }: { concern: Concern; view?: 'gaps' | 'dead' }) {
   const { id, kind, name, topic, currentTopics = [topic], tenant, consumerGroup } = concern;
   const { seesGroups } = useSession();
   const topics = currentTopics.length === 1 ? currentTopics[0] : `${currentTopics.length} topics`;
   if (consumerGroup && seesGroups && view !== 'gaps')
-    return <Subject title={<GroupLink id={consumerGroup} />} detail={topics} />;
+    return <Name title={<GroupLink id={consumerGroup} />} below={topics} />;
   const tab = view === 'dead' ? nounsOf(kind).many : view;
   const link = (
     <Link
@@ -43,7 +32,7 @@ function SubscriptionName({ concern, view }: { concern: Concern; view?: 'gaps' |
       <SubscriptionTitle id={id} name={name} consumerGroup={consumerGroup} />
     </Link>
   );
-  return <Subject title={link} detail={tenant ?? topics} />;
+  return <Name title={link} below={tenant ?? topics} />;
 }
 
 /** A row leads to the view of the subscription that has the cause. */
@@ -112,7 +101,7 @@ const healthColumns: Column<Reader>[] = [
     header: 'Subscription or group',
     cell: (row) =>
       isGroup(row) ? (
-        <Subject title={<GroupLink id={row.id} />} detail={row.topic} />
+        <Name title={<GroupLink id={row.id} />} below={row.topic} />
       ) : (
         subscription().cell(row)
       ),

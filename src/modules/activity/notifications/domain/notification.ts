@@ -9,9 +9,10 @@ import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
 import { parseJsonEvent } from '#model/events/codec/json-format.js';
 import type { ReportedIncident } from '#model/publishing/incident.js';
 import type { HealthAlert, HealthReport } from '#model/subscriptions/health.js';
-import type {
-  SubscriptionLifecycle,
-  SubscriptionState,
+import {
+  consumerGroupOf,
+  type SubscriptionLifecycle,
+  type SubscriptionState,
 } from '#model/subscriptions/subscription-state.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import { describeCopiedHeaders } from '#model/topics/describe-copied-headers.js';
@@ -164,7 +165,13 @@ export function notificationOf(
   };
   const { subscriptionUid, type } = incident;
   const [predicate, details] = describe(incident, subscription);
-  const text = `${titleOf(subscription)} ${predicate}`;
+  // People know a group's queue by its service, and not by its generated id.
+  const group = consumerGroupOf(subscription);
+  const title =
+    group && isPlainId(group)
+      ? `The queue of ${group} (topic ${subscription.topic})`
+      : titleOf(subscription);
+  const text = `${title} ${predicate}`;
   const data = { text, subscription: id, subscriptionUid, kind, ...reads, tenant, ...details };
   return eventOf(incident, `millrace.subscription.${type}`, id, data);
 }

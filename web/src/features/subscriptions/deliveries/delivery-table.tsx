@@ -1,4 +1,4 @@
-import type { ReactNode } from 'react';
+import { use, type ReactNode } from 'react';
 import type { Schemas } from '../../../api/client';
 import { Chip, Table, Time, type Column } from '../../../components';
 import { formatSeconds } from '../../../lib/format';
@@ -11,6 +11,7 @@ import {
   usePanel,
   withTopic,
 } from '../../events/event-name';
+import { SubscriptionContext } from '../detail/use-subscription';
 import { DeliveryPanel } from './delivery-panel';
 
 /** An attempt in a list. */
@@ -29,6 +30,11 @@ export const attemptKey = (attempt: Attempt): string =>
     attempt.status,
   ].join();
 
+/** An attempt names its topic only if its subscription has several. */
+function AttemptedEvent({ type, eventId, topic }: Attempt) {
+  return <EventName type={type} id={eventId} topic={topic ?? use(SubscriptionContext)?.topic} />;
+}
+
 const EVENT: Column<Attempt> = {
   header: 'Event',
   wide: true,
@@ -37,7 +43,7 @@ const EVENT: Column<Attempt> = {
       param="delivery"
       value={withTopic(`${positionText(attempt)}.${attempt.subscription}`, attempt.topic)}
     >
-      <EventName type={attempt.type} id={attempt.eventId} topic={attempt.topic} />
+      <AttemptedEvent {...attempt} />
     </PanelLink>
   ),
 };

@@ -2,7 +2,16 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { api, type Schemas } from '../../../api/client';
-import { Icon, ListNotice, Name, Sparkline, Table, Time, type Column } from '../../../components';
+import {
+  Icon,
+  ListNotice,
+  Name,
+  Sparkline,
+  Table,
+  Time,
+  TopicLink,
+  type Column,
+} from '../../../components';
 import { useSteadyRows } from '../../../hooks/use-steady-rows';
 import { formatCompact, formatCount, formatShare } from '../../../lib/format';
 import { STATES } from '../../events/delivery-words';
@@ -28,37 +37,40 @@ export const WORST_FIRST = '-health';
 
 const NOTHING = <span className="list-nothing muted">–</span>;
 
-function Title({ row }: { row: Row }) {
-  const { id, target } = row;
-  const title = titleOf(row);
-  const isTarget = title === target;
-  const link = (
-    <Link
-      className={isTarget ? undefined : 'whole-text'}
-      to="/subscriptions/$id"
-      params={{ id }}
-      title={id}
-    >
-      {title}
-    </Link>
-  );
-  return <Name title={link} detail={isTarget ? id : target} />;
+function Topics({ topic, currentTopics = [topic] }: Row) {
+  if (currentTopics.length === 1) return <TopicLink topic={currentTopics[0]!} />;
+  return <span title={currentTopics.join(', ')}>{currentTopics.length} topics</span>;
 }
 
-const NAME: Column<Row> = {
-  header: 'Subscription',
+function Title({ row, withTopic }: { row: Row; withTopic: boolean }) {
+  const { id, kind, target } = row;
+  const title = titleOf(row);
+  const link = (
+    <>
+      <span className="list-kind muted" title={KINDS[kind].label}>
+        <Icon name={KINDS[kind].icon} />
+        <span className="visually-hidden">{KINDS[kind].label}</span>
+      </span>
+      <Link to="/subscriptions/$id" params={{ id }} title={id}>
+        {title}
+      </Link>
+    </>
+  );
+  return (
+    <Name
+      title={link}
+      detail={title === target ? id : target}
+      below={withTopic && <Topics {...row} />}
+    />
+  );
+}
+
+const nameColumn = ({ kind, topic }: Scope): Column<Row> => ({
+  header: kind ? KINDS[kind].label : 'Subscription',
   sort: 'id',
   wide: true,
-  cell: (row) => (
-    <>
-      <span className="list-kind muted" title={KINDS[row.kind].label}>
-        <Icon name={KINDS[row.kind].icon} />
-        <span className="visually-hidden">{KINDS[row.kind].label}</span>
-      </span>
-      <Title row={row} />
-    </>
-  ),
-};
+  cell: (row) => <Title row={row} withTopic={!topic} />,
+});
 
 const HEALTH: Column<Row> = {
   header: 'Health',
@@ -70,23 +82,6 @@ const HEALTH: Column<Row> = {
       {health && <RecentLoss health={health} />}
     </>
   ),
-};
-
-const TOPIC: Column<Row> = {
-  header: 'Topic',
-  secondary: true,
-  cell: ({ topic, currentTopics = [topic] }) =>
-    currentTopics.length !== 1 ? (
-      <span title={currentTopics.join(', ')}>{currentTopics.length} topics</span>
-    ) : (
-      <Link
-        className="list-topic whole-text"
-        to="/topics/$topic"
-        params={{ topic: currentTopics[0]! }}
-      >
-        {currentTopics[0]}
-      </Link>
-    ),
 };
 
 const TENANT: Column<Row> = {
@@ -181,9 +176,9 @@ export function SubscriptionTable(props: {
   const { latest, view, scope, empty } = props;
   const { rows, ...changes } = useSteadyRows(latest, uidOf, view);
   const hasTenants = !scope.tenant && rows.some(({ tenant }) => tenant);
-  const name = scope.kind ? { ...NAME, header: KINDS[scope.kind].label } : NAME;
+  const name = nameColumn(scope);
   const figures = scope.kind === 'queue' ? QUEUE_FIGURES : FIGURES;
-  const columns = [name, HEALTH, !scope.topic && TOPIC, hasTenants && TENANT, ...figures];
+  const columns = [name, HEALTH, hasTenants && TENANT, ...figures];
   return (
     <>
       <Table

@@ -71,7 +71,7 @@ export function ResendDialog({ onClose }: Closable) {
     <Confirm
       title="Resend a period"
       action="Resend these events"
-      disabled={!preview}
+      disabled={!preview || (preview.isExact && preview.total === 0)}
       busy={resend.busy}
       error={dryRun.error ?? resend.error}
       onConfirm={() => preview && resend.start(preview.confirmation)}

@@ -33,7 +33,7 @@ export const causeOf = ({ pattern, status }: Group): string =>
 
 function Cause(group: Group) {
   const { type, debug } = group;
-  const { id, kind } = useSubscription();
+  const { id, kind, topic, currentTopics = [topic] } = useSubscription();
   return (
     <>
       <Link
@@ -41,7 +41,7 @@ function Cause(group: Group) {
         params={{ id }}
         search={{ group: group.id }}
       >
-        {type}
+        {currentTopics.includes(type ?? '') ? 'Without a type' : type}
       </Link>
       <div className="failure-message">{causeOf(group)}</div>
       {debug && <div className="failure-message muted">{debug.stack}</div>}

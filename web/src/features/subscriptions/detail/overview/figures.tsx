@@ -93,9 +93,11 @@ function OfKind({ stats }: { stats: SubscriptionStats }) {
 /** The subscription's main figures. The panels below them report a request that fails. */
 export function Figures() {
   const { data: stats } = useStats();
+  // The count can be 0 while a service runs. Its own page has its members.
+  const hasWorkers = !useSubscription().queue?.consumerGroup;
   return (
     <Stats>
-      {stats && 'backlog' in stats && <Workers {...stats} />}
+      {stats && 'backlog' in stats && hasWorkers && <Workers {...stats} />}
       <Completed />
       {stats && (
         <Stat

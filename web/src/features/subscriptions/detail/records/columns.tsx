@@ -3,6 +3,7 @@ import { compactJson } from '../../../../lib/json';
 import { meaningOf } from '../../../events/delivery-words';
 import { keyTextOf } from '../../../events/event-key';
 import { EventName, PanelLink, positionText } from '../../../events/event-name';
+import { payloadTextOf } from '../../../events/record-text';
 import { durationOf, StateChip, type WorkRecord } from '../../deliveries/record';
 import { FaultCell } from '../fault';
 import { useSubscription } from '../use-subscription';
@@ -13,6 +14,11 @@ export const isKeptDead = ({ state, reason }: WorkRecord): boolean =>
 
 const excerpt = (value: unknown) =>
   value !== undefined && <span className="mono">{compactJson(value)?.slice(0, 200)}</span>;
+
+function dataOf({ data, data_base64 }: WorkRecord) {
+  const text = typeof data === 'string' ? data : payloadTextOf({ data_base64 });
+  return text ? <span className="mono">{text.slice(0, 200)}</span> : excerpt(data);
+}
 
 const short = (text?: string | null) =>
   text && (
@@ -66,7 +72,7 @@ function Title({ record }: { record: WorkRecord }) {
 /** `lists` limits a column to some lists, because all columns together do not fit. */
 const COLUMNS: (Column<WorkRecord> & { lists?: string[] })[] = [
   { header: 'State', lists: ['all'], cell: ({ state }) => <StateChip state={state} /> },
-  { header: 'Data', wide: true, secondary: true, cell: ({ data }) => excerpt(data) },
+  { header: 'Data', wide: true, secondary: true, cell: dataOf },
   { header: 'Tenant', secondary: true, cell: ({ tenant }) => short(tenant) },
   {
     header: 'Key',
