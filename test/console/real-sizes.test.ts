@@ -209,7 +209,7 @@ describe('40 topics with long names, eight services and 30 queues', () => {
     await page.goto(harness.url('/'));
     await expectRows(page, 'Dead jobs and deliveries', 1);
     const cells = rowsOf(page, 'Dead jobs and deliveries').getByRole('cell');
-    expect(await cells.allTextContents()).toEqual([`${CHECKOUT}2 topics`, '2']);
+    expect(await cells.allTextContents()).toEqual([`${CHECKOUT} 2 topics`, '2']);
     await expectText(page, `The queue of ${CHECKOUT} (topic ${PLACED}) has 1 new dead letter.`);
     await expectWholeNames(page, 'overview');
   });
