@@ -241,6 +241,25 @@ describe('40 topics with long names, eight services and 30 queues', () => {
     await expectRows(page, 'Topics', 8);
   });
 
+  it("find no header for a tenant's key, which may not see headers", async () => {
+    const topic = topicsOf('search').at(-1)!;
+    const headers = { ce_specversion: '1.0', ce_tenant: 'globex', 'x-internal': 'rack-9' };
+    await produce(brokers(), topic, [{ value: '{"to":"Paris"}', headers }]);
+    const own = await harness.millrace.createKey({
+      scopes: ['browse'],
+      tenant: 'globex',
+      topics: [topic],
+    });
+    const count = async (as: string, q: string) =>
+      (await harness.millrace.as(as).must<{ data: [] }>('GET', `/v1/events?topic=${topic}&q=${q}`))
+        .data.length;
+    expect([
+      await count(key, 'rack-9'),
+      await count(own, 'paris'),
+      await count(own, 'rack-9'),
+    ]).toEqual([1, 1, 0]);
+  });
+
   it('offer the next record of a stuck service only if there is one', async () => {
     const page = await harness.open('/nowhere', { key });
     const asked = page.waitForResponse(/\/events\?.*from=1/);

@@ -280,7 +280,7 @@ describe('subscription form', () => {
   });
 });
 
-const rowsOf = (page: Page) => page.locator('tbody td:first-child a');
+const rowsOf = (page: Page) => page.locator('tbody td:first-child .name a');
 const expectRows = (page: Page, ids: readonly string[]) =>
   eventually(
     () => rowsOf(page).allTextContents(),

@@ -9,6 +9,10 @@ import { keysQuery, type Key } from './queries';
 import { RevokeDialog } from './revoke-dialog';
 import { Expiry, Limit, Scopes, Topics } from './rights';
 
+/** A key can name dozens. Its panel has them all. */
+const few = (names: string[] | null) =>
+  names && names.length > 2 ? [names[0]!, `and ${names.length - 1} more`] : names;
+
 const columns = (revoke: (id: string) => void, cursor?: string): Column<Key>[] => [
   {
     header: 'Id',
@@ -19,13 +23,13 @@ const columns = (revoke: (id: string) => void, cursor?: string): Column<Key>[] =
     ),
   },
   { header: 'Scopes', cell: ({ scopes }) => <Scopes scopes={scopes} /> },
-  { header: 'Tenant', wide: true, cell: ({ tenant }) => <Limit names={tenant} /> },
-  { header: 'Topics', wide: true, cell: (key) => <Topics {...key} /> },
+  { header: 'Tenant', cell: ({ tenant }) => <Limit names={tenant} /> },
+  { header: 'Topics', wide: true, cell: (key) => <Topics {...key} topics={few(key.topics)} /> },
   {
     header: 'Subscriptions',
     wide: true,
     secondary: true,
-    cell: ({ subscriptions }) => <Limit names={subscriptions} />,
+    cell: ({ subscriptions }) => <Limit names={few(subscriptions)} />,
   },
   { header: 'Expires', cell: (key) => <Expiry {...key} /> },
   { header: 'Last used', cell: ({ lastUsedAt }) => <Time value={lastUsedAt} relative /> },

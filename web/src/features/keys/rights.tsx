@@ -18,20 +18,21 @@ export function Scopes({ scopes }: Pick<Session, 'scopes'>) {
 /** A limit of a key; null: it has none. */
 export function Limit({ names }: { names: string | readonly string[] | null }) {
   if (names === null) return <span className="muted">All</span>;
-  return <div className="whole-text">{[names].flat().join(', ') || 'None'}</div>;
+  if (typeof names === 'string') return names;
+  return <div className="whole-text">{names.join(', ') || 'None'}</div>;
 }
 
 /** The topics of a key. One that names only subscriptions can read no topic. */
 export function Topics({ topics, publishTopics, subscriptions, scopes, tenant }: Key) {
   if (publishTopics?.length) {
     const only = `${publishTopics.join(', ')}, only to publish`;
-    return <Limit names={topics?.length ? `${topics.join(', ')}; ${only}` : only} />;
+    return <Limit names={[topics?.length ? `${topics.join(', ')}; ${only}` : only]} />;
   }
   const all = tenant === null ? 'All' : 'Open to tenants';
   if (topics !== null) return <Limit names={topics} />;
   if (subscriptions === null) return <span className="muted">{all}</span>;
   return scopes.includes('publish') && !publishTopics ? (
-    <Limit names={`${all}, only to publish`} />
+    <Limit names={[`${all}, only to publish`]} />
   ) : (
     'None'
   );
