@@ -7,7 +7,7 @@ import { QueueWorker } from '../e2e/support/queue-worker.js';
 import { startInstallation } from '../support/installation.js';
 import { foreignKafka } from '../support/kafka-groups.js';
 import { produce } from '../support/produce.js';
-import { untilMatches } from '../support/until-passes.js';
+import { untilMatches, untilPasses } from '../support/until-passes.js';
 import { chooseAction, expectGoodLooks, expectText, useConsole } from './support/index.js';
 import { saveScreenshot } from './support/looks.js';
 import { expectRows, press, rowsOf } from './support/subscription-page.js';
@@ -280,7 +280,10 @@ describe('40 topics with long names, eight services and 30 queues', () => {
     const admin = foreignKafka(brokers()).admin();
     await untilMatches(groupOf(SEARCH), { members: 0 });
     await admin.connect();
-    await admin.deleteGroups([SEARCH]).finally(() => admin.disconnect());
+    await untilPasses(async () => {
+      const { groups } = await admin.listGroups();
+      if (groups.some(({ groupId }) => groupId === SEARCH)) await admin.deleteGroups([SEARCH]);
+    }).finally(() => admin.disconnect());
     await produce(brokers(), SEARCHED, [{ value: '{}' }]);
     await untilMatches(groupOf(SEARCH), { state: 'no-members', lag: 1 });
     const page = await harness.open('/groups', { key });

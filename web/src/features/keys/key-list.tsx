@@ -23,7 +23,7 @@ const columns = (revoke: (id: string) => void, cursor?: string): Column<Key>[] =
     ),
   },
   { header: 'Scopes', cell: ({ scopes }) => <Scopes scopes={scopes} /> },
-  { header: 'Tenant', cell: ({ tenant }) => <Limit names={tenant} /> },
+  { header: 'Tenant', wide: true, cell: ({ tenant }) => <Limit names={tenant} /> },
   { header: 'Topics', wide: true, cell: (key) => <Topics {...key} topics={few(key.topics)} /> },
   {
     header: 'Subscriptions',
