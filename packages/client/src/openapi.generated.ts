@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 3d985e9ef435b6733f5cd7c064cec0bb6c9c0a023a342825a66c1a63e437ae96
+ * Source: 9139150087cc0f3a122ba88e2b135e35e84089b0aded3790477c773bbf07ac31
  */
 export interface paths {
     "/livez": {
@@ -942,7 +942,7 @@ export interface paths {
         put?: never;
         /**
          * Create a source
-         * @description Without `id`, Millrace generates one: this is how a tenant's key creates a source. Returns 409 if the id is taken. The key also needs the right to publish to the topic. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
+         * @description Without `id`, Millrace generates one: this is how a tenant's key creates a source. Returns 409 if the id is taken. The key also needs the right to publish to the topic.
          */
         post: operations["SourcesController_create"];
         delete?: never;
@@ -1014,7 +1014,7 @@ export interface paths {
         put?: never;
         /**
          * Create a subscription
-         * @description Subscribes to a topic as a stream, queue, webhook or batch. By default, it gets only events from now on. Without `id`, Millrace generates one. Returns 409 if the id is taken. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
+         * @description Subscribes to a topic as a stream, queue, webhook or batch. By default, it gets only events from now on. Without `id`, Millrace generates one. Returns 409 if the id is taken.
          */
         post: operations["SubscriptionsController_create"];
         delete?: never;
@@ -1230,7 +1230,7 @@ export interface paths {
         put?: never;
         /**
          * Add an endpoint
-         * @description Creates a webhook with the default settings. It gets events from now on, from all present and future topics of the portal. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
+         * @description Creates a webhook with the default settings. It gets events from now on, from all present and future topics of the portal.
          */
         post: operations["PortalEndpointsController_create"];
         delete?: never;
@@ -2770,7 +2770,7 @@ export interface paths {
         put?: never;
         /**
          * Create a batch job
-         * @description Fixes a range of a topic and cuts it into slices for workers. With `files`, Millrace exports the range itself. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
+         * @description Fixes a range of a topic and cuts it into slices for workers. With `files`, Millrace exports the range itself.
          */
         post: operations["JobsController_create"];
         delete?: never;
@@ -5952,8 +5952,6 @@ export interface components {
                 readOnly?: boolean;
                 /** @description The names of changed fields. */
                 fields?: string[];
-                /** @description What has changed within those fields, such as `queue.leaseSeconds`. */
-                settings?: string[];
                 /** @description Of a schema. */
                 eventType?: string;
                 /** @description The schema's newest version; 0: the type has none. */
@@ -15536,6 +15534,8 @@ export interface operations {
                                 tenant: string | null;
                                 /** @enum {string} */
                                 status: "active" | "paused" | "disabled" | "broken";
+                                /** @description Only for a queue that gives this group its retries. */
+                                consumerGroup?: string;
                             };
                             match: {
                                 /** @enum {string} */
@@ -15703,6 +15703,8 @@ export interface operations {
                                     tenant: string | null;
                                     /** @enum {string} */
                                     status: "active" | "paused" | "disabled" | "broken";
+                                    /** @description Only for a queue that gives this group its retries. */
+                                    consumerGroup?: string;
                                 };
                                 match: {
                                     /** @enum {string} */
@@ -15840,7 +15842,7 @@ export interface operations {
                 from?: string;
                 /** @description Exclusive. Default: now. */
                 to?: string;
-                /** @description A message id, or a part of an event's id, key, subject or payload. */
+                /** @description A message id, or a part of an event's id, key, subject, payload, extensions or Kafka headers. A tenant's key searches no headers. */
                 q?: string;
                 /** @description An event's whole id, key, message id or correlation id. In a large log, this is much quicker than `q`. */
                 exact?: string;
@@ -15914,7 +15916,7 @@ export interface operations {
                              * @description The time of the Kafka record.
                              */
                             storedAt: string | null;
-                            /** @description The payload around `q`, or its start. Null: it is binary. */
+                            /** @description The payload or the header around `q`, or the payload's start. Null: it is binary. */
                             excerpt: string | null;
                         }[];
                         /** @description Continues the search, also after an empty page. Null: it is complete. */
@@ -16026,7 +16028,7 @@ export interface operations {
                              * @description The time of the Kafka record.
                              */
                             storedAt: string | null;
-                            /** @description The payload around `q`, or its start. Null: it is binary. */
+                            /** @description The payload or the header around `q`, or the payload's start. Null: it is binary. */
                             excerpt: string | null;
                         }[];
                         /** @description Continues the search, also after an empty page. Null: it is complete. */
@@ -17073,6 +17075,8 @@ export interface operations {
                                     tenant: string | null;
                                     /** @enum {string} */
                                     status: "active" | "paused" | "disabled" | "broken";
+                                    /** @description Only for a queue that gives this group its retries. */
+                                    consumerGroup?: string;
                                 };
                                 /**
                                  * @description `unknown`: Millrace cannot tell. See `reason`.
