@@ -7,6 +7,7 @@ export const benchmarks = {
   python: ['python/run.mjs', '--rounds 1 --scale 0.02', 'redis-server python3'],
   nest: ['nest/run.mjs', '1 no.keys'],
   'batch-handlers': ['batch-handlers/run.mjs', 'kafkajs.*300.*5|queue --scale 0.05'],
+  sweep: ['sweep/run.mjs', '--scale 0.002', 'python3'],
   publish: ['publish/run.mjs', '1'],
   deduplication: ['deduplication/run.mjs', '--rounds 1 --seconds 0.3 --ids 1000'],
   sources: ['sources/run.mjs', '--rounds 1 --seconds 0.3'],

@@ -54,6 +54,10 @@ export const startPage = (browser, platform) =>
 export const coldList = (browser, platform) =>
   visit(browser, platform, '/subscriptions', (page) => shown(page, ROWS));
 
+/** Milliseconds until any page has its heading and no placeholder. */
+export const coldPage = (browser, platform, path) =>
+  visit(browser, platform, path, (page) => shown(page, 'main h1'));
+
 /** Milliseconds from the first click on the list's link to its rows, and from typing `id` to its row. */
 export const listAndSearch = (browser, platform, id) =>
   visit(browser, platform, '/', async (page) => {

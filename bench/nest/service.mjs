@@ -24,7 +24,8 @@ async function handle() {
     counted = { now, handled };
     process.send('begun');
   }
-  if (handled === records || now - counted?.now >= MEASURE_MS * (perSecond ? 2 : 1)) {
+  const isOver = !load.isUntimed && now - counted?.now >= MEASURE_MS * (perSecond ? 2 : 1);
+  if (handled === records || isOver) {
     process.send({ records: handled - counted.handled, seconds: (now - counted.now) / 1000 });
     counted.now = Infinity;
   }
