@@ -5,7 +5,7 @@ import type { DataCommands } from './server.js';
 export interface Host {
   readonly stdin: Readable & { readonly isTTY?: boolean };
   readonly stdout: Writable & { readonly isTTY?: boolean };
-  readonly stderr: Writable;
+  readonly stderr: Writable & { readonly isTTY?: boolean };
   readonly env: NodeJS.ProcessEnv;
   /** Sends requests to Millrace. */
   readonly fetch: (url: string, init: RequestInit) => Promise<Response>;

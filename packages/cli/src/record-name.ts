@@ -42,8 +42,10 @@ export function ambiguous(name: string, found: readonly (Place & { id: string })
 
 /** All dead letters of a subscription, oldest first. */
 export const deadLettersOf = (session: Session, id: string): Promise<DeadLetter[]> =>
-  entriesOf((query) =>
-    session.request('GET', '/v1/subscriptions/{id}/dead-letters', { params: { id }, query }),
+  entriesOf(
+    session.withProgress((query) =>
+      session.request('GET', '/v1/subscriptions/{id}/dead-letters', { params: { id }, query }),
+    ),
   );
 
 /**

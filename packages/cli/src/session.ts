@@ -3,7 +3,7 @@ import { Failure } from './failure.js';
 import type { Host } from './host.js';
 import { Patience } from './patience.js';
 import { targetOf } from './secrets.js';
-import { table } from './text.js';
+import { counted, table } from './text.js';
 
 /** The options of every command. */
 export interface GlobalOptions {
@@ -92,6 +92,29 @@ export class Session {
     this.progressTimer = setInterval(() => this.note(describe()), PROGRESS_MS);
   }
 
+  /** Returns a function that counts the steps of a loop. A terminal gets the count at intervals. */
+  counter(describe: (steps: number) => string): () => void {
+    let [steps, shownAt] = [0, performance.now()];
+    return () => {
+      steps += 1;
+      if (!this.host.stderr.isTTY || performance.now() - shownAt < PROGRESS_MS) return;
+      shownAt = performance.now();
+      this.note(describe(steps));
+    };
+  }
+
+  /** Makes the reader of a long list or search show its progress, like `counter`. */
+  withProgress<Entry>(pageAt: PageReader<Entry>): PageReader<Entry> {
+    let found = 0;
+    const count = this.counter((pages) => `Found ${found} in ${counted(pages, 'page')} so far…`);
+    return async (query) => {
+      const page = await pageAt(query);
+      found += page.data.length;
+      count();
+      return page;
+    };
+  }
+
   /** Writes lines to standard output, and waits until it has accepted them. */
   print(lines: readonly string[]): Promise<void> {
     return lines.length === 0 ? Promise.resolve() : this.write(`${lines.join('\n')}\n`);
@@ -119,7 +142,7 @@ export class Session {
   /** Prints all pages of a list. */
   async list<Entry>(pageAt: PageReader<Entry>, rowOf: (entry: Entry) => object): Promise<void> {
     const rows: object[] = [];
-    for await (const data of pagesOf(pageAt))
+    for await (const data of pagesOf(this.withProgress(pageAt)))
       if (this.json) await this.print(data.map((entry) => stringify(entry)));
       else rows.push(...data.map(rowOf));
     if (!this.json) await this.print([rows.length === 0 ? 'There are none.' : table(rows)]);

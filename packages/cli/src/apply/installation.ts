@@ -20,21 +20,49 @@ const NOT_FOUND: Readonly<Record<DependentKind, string>> = {
 };
 /** A change reaches all processes within a second. */
 const SPREAD = { attempts: 15, pauseMs: 200 };
+const ASKED_AT_ONCE = 8;
 
 const ifMatch = (etag?: string): Record<string, string> => (etag ? { 'if-match': etag } : {});
 
+/**
+ * Makes a request that changes nothing for each item, several at once.
+ * @returns the items with their results, in their order
+ */
+async function askEach<Item, Result>(
+  session: Session,
+  items: readonly Item[],
+  ask: (item: Item) => Promise<Result>,
+): Promise<[Item, Result][]> {
+  const count = session.counter((done) => `Checked ${done} of ${items.length} definitions…`);
+  const results: [Item, Result][] = [];
+  // The loops share the iterator. The first error closes it, which ends the others too.
+  const next = (function* () {
+    yield* items.entries();
+  })();
+  const loop = async (): Promise<void> => {
+    for (const [at, item] of next) {
+      results[at] = [item, await ask(item)];
+      count();
+    }
+  };
+  await Promise.all(Array.from({ length: ASKED_AT_ONCE }, loop));
+  return results;
+}
+
 /** Reads those entities that exist. */
-async function readEach<Entity>(
+async function readEach<Entity extends object>(
+  session: Session,
   names: readonly string[],
   missing: string,
-  read: (name: string) => Promise<Entity>,
+  read: (request: Session['request'], name: string) => Promise<Entity>,
 ) {
-  const found = new Map<string, Entity>();
-  for (const name of names) {
-    const entity = await unless(missing, read(name));
-    if (entity !== undefined) found.set(name, entity);
-  }
-  return found;
+  const found = await askEach(session, names, (name) =>
+    unless(
+      missing,
+      session.tagged((request) => read(request, name)),
+    ),
+  );
+  return new Map(found.flatMap(([name, entity]) => (entity ? [[name, entity] as const] : [])));
 }
 
 /** POST fails if somebody has created the entity meanwhile, where PUT would replace it. */
@@ -81,11 +109,12 @@ async function readSchemas(session: Session, topic: string) {
     session.request('GET', '/v1/topics/{topic}/schemas', { params: { topic }, query }),
   );
   const schemas = await readEach(
+    session,
     types.map(({ type }) => type),
     'SCHEMAS.NOT_FOUND',
-    (type) => session.tagged((request) => request('GET', SCHEMA, { params: { topic, type } })),
+    (request, type) => request('GET', SCHEMA, { params: { topic, type } }),
   );
-  return schemas.values();
+  return [...schemas.values()];
 }
 
 /** An installation may run without the module of a kind, and then has none of it. */
@@ -108,18 +137,14 @@ async function readDependents(
   const all = mayDelete ? await listDependents(session, kind) : [];
   const surplus = all.filter((each) => isSurplus(file, kind, each));
   const ids = [...defined.map(([id]) => id), ...surplus.map(({ id }) => id)];
-  const present = await readEach(ids, NOT_FOUND[kind], (id) =>
-    session.tagged<Dependent>((request) => request('GET', `/v1/${kind}s/{id}`, { params: { id } })),
+  const present = await readEach<Dependent>(session, ids, NOT_FOUND[kind], (request, id) =>
+    request('GET', `/v1/${kind}s/{id}`, { params: { id } }),
   );
-  const rehearsals = new Map<string, Rehearsal>();
-  for (const [name, body] of defined) {
-    const dryRun = saveDependent(
-      session.request,
-      { kind, name, body, etag: present.get(name)?.etag },
-      true,
-    );
-    rehearsals.set(name, await dryRun.then((result) => ({ result }), rejectionOf));
-  }
+  const tried = await askEach(session, defined, ([name, body]): Promise<Rehearsal> => {
+    const change = { kind, name, body, etag: present.get(name)?.etag };
+    return saveDependent(session.request, change, true).then((result) => ({ result }), rejectionOf);
+  });
+  const rehearsals = new Map(tried.map(([[name], rehearsal]) => [name, rehearsal]));
   const ofSurplusTopics = all.filter((each) =>
     topicsOf(each).some((topic) => surplusTopics.includes(topic)),
   );
@@ -139,24 +164,27 @@ async function readSurplusTopics(session: Session, file: Definitions): Promise<s
 export async function readState(session: Session, file: Definitions): Promise<State> {
   const surplus = await readSurplusTopics(session, file);
   const names = Object.keys(file.topics ?? {});
-  const topics = await readEach([...names, ...surplus], 'CATALOG.TOPIC_NOT_FOUND', (topic) =>
-    session.tagged((request) => request('GET', TOPIC, { params: { topic } })),
+  const topics = await readEach(
+    session,
+    [...names, ...surplus],
+    'CATALOG.TOPIC_NOT_FOUND',
+    (request, topic) => request('GET', TOPIC, { params: { topic } }),
   );
-  const schemas: State['schemas'][number][] = [];
-  for (const topic of names.filter((name) => topics.has(name)))
-    schemas.push(...(await readSchemas(session, topic)));
-  const awaitedTopics: string[] = [];
-  for (const topic of surplus)
-    if (await hasWaitingEvents(session, topic)) awaitedTopics.push(topic);
-  const tenants = await readEach(Object.keys(file.tenants ?? {}), 'TENANTS.NOT_FOUND', (id) =>
-    session.tagged((request) => request('GET', TENANT, { params: { id } })),
+  const known = names.filter((name) => topics.has(name));
+  const schemas = await askEach(session, known, (topic) => readSchemas(session, topic));
+  const awaited = await askEach(session, surplus, (topic) => hasWaitingEvents(session, topic));
+  const tenants = await readEach(
+    session,
+    Object.keys(file.tenants ?? {}),
+    'TENANTS.NOT_FOUND',
+    (request, id) => request('GET', TENANT, { params: { id } }),
   );
   const read = (kind: DependentKind) => readDependents(session, file, kind, surplus);
   return {
     topics,
     tenants,
-    schemas,
-    awaitedTopics,
+    schemas: schemas.flatMap(([, ofTopic]) => ofTopic),
+    awaitedTopics: awaited.flatMap(([topic, isAwaited]) => (isAwaited ? topic : [])),
     subscriptions: (await read('subscription')) as State['subscriptions'],
     schedules: await read('schedule'),
     sources: await read('source'),
@@ -199,12 +227,12 @@ export async function rejectionsOf(
   changes: readonly Change[],
 ): Promise<ReadonlyMap<Change, Rejection>> {
   const rejections = new Map<Change, Rejection>();
-  for (const change of changes) {
+  await askEach(session, changes, async (change) => {
     const note = (error: unknown) => rejections.set(change, rejectionOf(error));
     if (change.kind === 'tenant') await saveTenant(session, change, true).catch(note);
     if ((change.kind === 'topic' || change.kind === 'schema') && change.action !== 'delete')
       await saveInCatalog(session, change, true).catch(note);
-  }
+  });
   return rejections;
 }
 

@@ -93,7 +93,9 @@ async function preview(session: Session, file: DefinitionsFile, changes: readonl
 
 async function perform(session: Session, file: DefinitionsFile, changes: readonly Change[]) {
   let count = 0;
+  const step = session.counter((steps) => `Making change ${steps} of ${changes.length}…`);
   for (const change of changes) {
+    step();
     const hasChanged = await makeChange(session, change).catch((error: unknown) => {
       const progress = `Stopped at the ${titleOf(change)}. Changes made before it: ${count}.`;
       throw stopped(session, file, error, progress);

@@ -104,7 +104,9 @@ async function findJob(
 ) {
   const { tenant, source } = scope;
   const found = placed ? [placed] : [];
+  const count = session.counter((pages) => `Searching the queue for the key, page ${pages}…`);
   const pageOf = (state?: (typeof UNFINISHED)[number]) => async (page: object) => {
+    count();
     const query = { ...page, key: name, tenant, state };
     const { data, nextCursor } = await session.request('GET', LIST, { params: { id }, query });
     return { data: data.filter((job) => job.source === (source ?? job.source)), nextCursor };

@@ -104,10 +104,12 @@ async function publish(session: Session, json: string | undefined, publication: 
     if (value !== undefined)
       throw new Failure('usage', `--${option} names one event. Give its payload as an argument.`);
   let [stored, sentUpTo] = [0, 0];
+  const count = session.counter(() => `Stored ${counted(stored, 'event')} so far…`);
   try {
     for await (const lines of inputOf(session)) {
       sentUpTo = lines.at(-1)?.number ?? sentUpTo;
       await send(session, lines, publication, () => (stored += 1));
+      count();
     }
   } catch (error) {
     const rest = sentUpTo === 0 ? 'No line was sent.' : `No line after line ${sentUpTo} was sent.`;
