@@ -6,6 +6,7 @@ import {
 } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import { isRecent } from '#lib/database/deadlines.js';
+import { prepared } from '#lib/database/session.js';
 import type { MemberReport } from '#model/deliveries/member-shapes.js';
 import type { StoredProgress } from '../core/checkpoint.js';
 import { WAITS_IN_MEMORY } from '../core/stored-states.js';
@@ -84,6 +85,13 @@ const PROGRESS = `
         LATERAL (${ROWS_OF_KEY} AND blocked AND ${filter(COUNTS)} ORDER BY "offset" LIMIT 1) AS e
     ) AS firsts) AS found`;
 
+/**
+ * A join of whole tables would read the floors of all topics. Each member asks every second for each
+ * of its topics, and planning costs many times as much as running, so a connection plans only once.
+ */
+const PROGRESS_PLAN = `${FOLLOW_INDEXES}; SET LOCAL enable_hashjoin = off;
+  SET LOCAL enable_mergejoin = off; SET LOCAL plan_cache_mode = force_generic_plan`;
+
 /** What `noteMembers` has stored about a partition. */
 export interface Presence {
   readonly hasMember: boolean;
@@ -123,11 +131,8 @@ export class MemberStore {
     partitions: readonly number[],
   ): Promise<(StoredProgress & Presence)[]> {
     const found = await this.dataSource.transaction(async (manager) => {
-      // A join of whole tables would read the floors of all topics.
-      await manager.query(
-        `${FOLLOW_INDEXES}; SET LOCAL enable_hashjoin = off; SET LOCAL enable_mergejoin = off`,
-      );
-      return manager.query<ProgressRow[]>(PROGRESS, [uid, topic, partitions]);
+      await manager.query(PROGRESS_PLAN);
+      return manager.query<ProgressRow[]>(prepared('progress', PROGRESS), [uid, topic, partitions]);
     });
     return found.map(({ until, unsettled, withRows, ended, rows, ...rest }) => {
       // The lane lists an offset until the checkpoint after the one that has stored its row.

@@ -3,6 +3,7 @@ import type { EntityManager } from 'typeorm';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { StatusAddress } from '#kafka/contracts/status-requests.js';
 import type { InTransaction } from '#lib/database/in-transaction.js';
+import type { Session } from '#lib/database/session.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
@@ -29,8 +30,11 @@ export interface KindTables {
   successors?(manager: EntityManager, addresses: readonly StatusAddress[]): Promise<number[]>;
   /** For each address, whether an outcome of its event may still wait for its topic. */
   owedOutcomes?(manager: EntityManager, addresses: readonly StatusAddress[]): Promise<boolean[]>;
-  /** Reads positions and failures, for each topic. Subscriptions without rows may be missing. */
-  backlogs(manager: EntityManager, uids: readonly string[]): Promise<readonly BacklogFacts[]>;
+  /**
+   * Reads positions and failures, for each topic. Subscriptions without rows may be missing. It must
+   * always run the same single statement, because the kit may prepare that.
+   */
+  backlogs(manager: Session, uids: readonly string[]): Promise<readonly BacklogFacts[]>;
   /**
    * Two queries of a kind whose subscriptions share floors. `positions` selects these, with the
    * columns `topic` and `positions`. `busy` selects each uid about which `backlogs` has more to say.

@@ -5,7 +5,7 @@ import type { DataSource, EntityManager } from 'typeorm';
 import type { StatusAddress } from '#kafka/contracts/status-requests.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import { isRecent } from '#lib/database/deadlines.js';
-import { prepared } from '#lib/database/session.js';
+import { prepared, type Session } from '#lib/database/session.js';
 import type { ModuleName } from '#model/module-names.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { BacklogFacts } from '../domain/backlog.js';
@@ -29,8 +29,8 @@ export const storeOf = <More extends unknown[]>(
 const GAPS = `gaps g WHERE g.subscription_uid = asked.uid AND g.partition = asked.partition
   AND g.topic_id = asked.topic_id AND g.from_offset <= asked."offset"`;
 
-/** Planning costs more than reading so many statuses, so such reads reuse their plan. */
-const FEW_STATUSES = 16;
+/** Planning costs more than reading so many statuses or backlogs, so such reads reuse their plan. */
+const FEW = 16;
 /** A slower read may have a plan from a time when the tables were empty. It rests a while. */
 const SLOW_PLAN = { aboveMs: 50, restMs: 5_000 };
 const PLAN_ONCE = `SET LOCAL plan_cache_mode = force_generic_plan; SET LOCAL enable_seqscan = off;
@@ -49,7 +49,8 @@ const WITH_NEWS = `
 
 /** The statements that span the kit's tables and those of one kind. */
 export class KindStore {
-  private planRestsUntil = 0;
+  /** By the statement's name. */
+  private readonly planRestsUntil = new Map<string, number>();
 
   constructor(
     private readonly dataSource: DataSource,
@@ -58,7 +59,8 @@ export class KindStore {
 
   /** The stored positions and failures of subscriptions. */
   backlogs(uids: readonly string[]): Promise<readonly BacklogFacts[]> {
-    return this.tables.backlogs(this.dataSource.manager, uids);
+    const read = (reader: Session) => this.tables.backlogs(reader, uids);
+    return uids.length > FEW ? read(this.dataSource) : this.withPlan('backlogs', uids.length, read);
   }
 
   /** See `KindTables.owedOutcomes`. */
@@ -112,14 +114,25 @@ export class KindStore {
       'partition',
       'offset',
     );
+    return this.withPlan('delivery-statuses', addresses.length, (reader) =>
+      reader.query<StatusRow[]>(sql, values),
+    );
+  }
+
+  /**
+   * Runs one statement, with the connection's earlier plan if it reads only a few things.
+   * @param name see `prepared`
+   */
+  private withPlan<Rows>(name: string, count: number, read: (reader: Session) => Promise<Rows>) {
     return this.dataSource.transaction(async (manager) => {
       await manager.query(PLAN_ONCE);
       const began = performance.now();
-      if (addresses.length > FEW_STATUSES || began < this.planRestsUntil)
-        return manager.query(sql, values);
-      const rows = await manager.query<StatusRow[]>(prepared('delivery-statuses', sql), values);
+      if (count > FEW || began < (this.planRestsUntil.get(name) ?? 0)) return read(manager);
+      const rows = await read({
+        query: (sql, values) => manager.query(prepared(name, sql), values),
+      });
       if (performance.now() - began > SLOW_PLAN.aboveMs)
-        this.planRestsUntil = performance.now() + SLOW_PLAN.restMs;
+        this.planRestsUntil.set(name, performance.now() + SLOW_PLAN.restMs);
       return rows;
     });
   }
