@@ -491,10 +491,12 @@ export interface CheckpointStore {
   /**
    * The Kafka records that these rows store, in the order of `names`. An entry is undefined if no
    * record is stored for it.
+   * @param maxBytes the result may end with the record whose value reaches this sum
    */
   records(
     partition: PartitionName,
     names: readonly PendingName[],
+    maxBytes?: number,
   ): Promise<readonly (KeptRecord | undefined)[]>;
   /**
    * A cheap check of whether any partition may have open requests from users: manual retries of

@@ -34,7 +34,7 @@ import {
   type Statement,
   type StoredBefore,
 } from './floors.js';
-import { sharedRecordReads } from './kept-records.js';
+import { keptRecords, sharedRecordReads } from './kept-records.js';
 import { limitRanges, rangeOfOne, type PageRange } from './lane-pages.js';
 import { lanesOf, lanesWithFloors, storeLanes } from './lanes.js';
 import { outcomesWithFloors } from './outcomes.js';
@@ -150,10 +150,13 @@ export class PostgresCheckpointStore implements CheckpointStore {
   async records(
     { partition }: PartitionName,
     names: readonly PendingName[],
+    maxBytes?: number,
   ): Promise<readonly (KeptRecord | undefined)[]> {
-    return names.length === 0
-      ? []
-      : this.readRecords(names.map((name) => ({ ...name, partition })));
+    if (names.length === 0) return [];
+    const rows = names.map((name) => ({ ...name, partition }));
+    return maxBytes === undefined || rows.length === 1
+      ? this.readRecords(rows)
+      : keptRecords(this.dataSource.manager, rows, maxBytes);
   }
 
   async hasRequests(): Promise<boolean> {

@@ -254,15 +254,18 @@ export class DelayedStore implements DelayedRows {
 
   async find(
     subscriptionUid: string,
-    { topicId, partition, offset }: EventPosition,
-  ): Promise<DelayedRow | undefined> {
-    const [row] = await this.inIndexOrder<DelayedColumns>(
-      `SELECT ${DELAYED_COLUMNS} FROM (VALUES ($1::uuid, $2, $3::int, $4::bigint))
-         AS n (subscription_uid, topic_id, partition, "offset"), LATERAL ${pendingAt('n')} AS e
+    positions: readonly EventPosition[],
+  ): Promise<readonly (DelayedRow | undefined)[]> {
+    const rows = await this.inIndexOrder<DelayedColumns & { place: string }>(
+      `SELECT n.place, ${DELAYED_COLUMNS} FROM (SELECT $1::uuid AS subscription_uid, *
+         FROM unnest($2::text[], $3::int[], $4::bigint[])
+           WITH ORDINALITY AS asked (topic_id, partition, "offset", place)) AS n,
+         LATERAL ${pendingAt('n')} AS e
        WHERE state = 'deferred'`,
-      [subscriptionUid, topicId, partition, offset],
+      [subscriptionUid, ...columnsOf(positions, 'topicId', 'partition', 'offset')],
     );
-    return row && delayedRowOf(row);
+    const found = new Map(rows.map(({ place, ...row }) => [Number(place) - 1, delayedRowOf(row)]));
+    return positions.map((_, at) => found.get(at));
   }
 
   async dueUntil(subscriptionUid: string, search: DueSearch): Promise<DueRows> {

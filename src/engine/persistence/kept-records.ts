@@ -122,18 +122,23 @@ type RowName = PendingName & { readonly partition: number };
 /**
  * Reads the Kafka records that these pending records store, in the order of `names`. An entry is
  * undefined if the row is missing or stores no record.
+ * @param maxBytes the result ends with the record whose value reaches this sum
  */
 export async function keptRecords(
   manager: EntityManager,
   names: readonly RowName[],
+  maxBytes = Infinity,
 ): Promise<readonly (KeptRecord | undefined)[]> {
+  // `octet_length` reads only a value's header, so the rows beyond the limit cost little.
   const rows = await manager.query<RecordColumns[]>(
-    `SELECT ${RECORD_COLUMNS}
-     FROM unnest($1::int[], $2::uuid[], $3::text[], $4::bigint[]) WITH ORDINALITY
-         AS n (partition, subscription_uid, topic_id, "offset", ordinal)
-       LEFT JOIN LATERAL ${pendingAt('n')} AS e ON true
-     ORDER BY n.ordinal`,
-    columnsOf(names, 'partition', 'subscriptionUid', 'topicId', 'offset'),
+    `SELECT ${RECORD_COLUMNS} FROM (
+       SELECT ${RECORD_COLUMNS}, n.ordinal, sum(octet_length(e.record_value))
+         OVER (ORDER BY n.ordinal ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS bytes_before
+       FROM unnest($1::int[], $2::uuid[], $3::text[], $4::bigint[]) WITH ORDINALITY
+           AS n (partition, subscription_uid, topic_id, "offset", ordinal)
+         LEFT JOIN LATERAL ${pendingAt('n')} AS e ON true) AS e
+     WHERE coalesce(bytes_before, 0) < $5::float8 ORDER BY ordinal`,
+    [...columnsOf(names, 'partition', 'subscriptionUid', 'topicId', 'offset'), maxBytes],
   );
   return rows.map(recordOf);
 }

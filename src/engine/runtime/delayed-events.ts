@@ -200,11 +200,11 @@ export class DelayedEvents implements DelayKeeper {
     return this.runAlone(async () => {
       if (!(await this.services.save(this.subscriber.partitions))) return;
       for (const { lane } of this.lanes) lane.delays.beginSearch();
-      const { uid } = this.subscriber.state;
+      const rows = await this.services.delayedRows.find(this.subscriber.state.uid, messages);
       const seen = new Set<string>();
-      for (const message of messages) {
+      for (const [at, message] of messages.entries()) {
         const name = `${message.topicId}/${message.partition}/${message.offset}`;
-        const row = seen.has(name) ? undefined : await this.services.delayedRows.find(uid, message);
+        const row = seen.has(name) ? undefined : rows[at];
         seen.add(name);
         end(message, row);
         this.isUnsaved = true;

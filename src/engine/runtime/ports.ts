@@ -136,8 +136,11 @@ export interface KeyLine extends PartitionName {
 
 /** Reads `deferred` rows. Only checkpoints change them. Times are Unix milliseconds. */
 export interface DelayedRows {
-  /** Returns the `deferred` row of an event, even if it waits for an earlier event of its key. */
-  find(subscriptionUid: string, position: EventPosition): Promise<DelayedRow | undefined>;
+  /** Returns the `deferred` row of each event, even if it waits for an earlier event of its key. */
+  find(
+    subscriptionUid: string,
+    positions: readonly EventPosition[],
+  ): Promise<readonly (DelayedRow | undefined)[]>;
   dueUntil(subscriptionUid: string, search: DueSearch): Promise<DueRows>;
   /** For each of these rows, returns up to `limit` following rows of its key, ordered by offset. */
   followers(

@@ -77,17 +77,23 @@ export class RecordLoader {
   }
 
   /**
-   * Loads the records that are not in memory but are stored in the deliveries' rows, with one query
-   * instead of one for each member of a batch. The caller must `load` the other records.
-   * @throws RegistryUnavailable, or an error of the store
+   * Returns a `load` for these deliveries. Those whose records are stored in their rows share one
+   * query, which the first of them starts.
+   * @param maxBytes about how many bytes the caller will load
    */
-  async loadFromRows(loading: LoadingLane, deliveries: readonly Delivery[]): Promise<void> {
-    const { lane, owner } = loading;
-    const missing = deliveries.filter(({ record, rowHasRecord }) => rowHasRecord && !record);
-    const names = missing.map((delivery) => delivery.nameFor(lane.subscriptionUid));
-    const records = await this.store.records(owner.name, names);
-    for (const [index, record] of records.entries())
-      if (record !== undefined) await this.set(loading, missing[index]!, record);
+  loaderOf(loading: LoadingLane, deliveries: readonly Delivery[], maxBytes?: number) {
+    const isInRow = ({ record, rowHasRecord }: Delivery): boolean => rowHasRecord && !record;
+    let rows: ReadonlyMap<Delivery, KeptRecord | undefined> | undefined;
+    return async (delivery: Delivery): Promise<void> => {
+      if (!isInRow(delivery)) return this.load(loading, delivery);
+      if (rows === undefined) {
+        const missing = deliveries.filter(isInRow);
+        const names = missing.map((each) => each.nameFor(loading.lane.subscriptionUid));
+        const records = await this.store.records(loading.owner.name, names, maxBytes);
+        rows = new Map(missing.map((each, at) => [each, records[at]]));
+      }
+      await this.set(loading, delivery, rows.get(delivery) ?? (await this.read(loading, delivery)));
+    };
   }
 
   private async set(lane: LoadingLane, delivery: Delivery, record: KeptRecord): Promise<void> {

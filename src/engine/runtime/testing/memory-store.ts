@@ -162,8 +162,8 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   offsetsFrom: DelayedRows['offsetsFrom'] = async (_, from) =>
     this.model.allDelayed.map(({ offset }) => offset).filter((offset) => offset >= from.offset);
 
-  find: DelayedRows['find'] = async (_, { topicId, offset }) =>
-    this.model.delayedAt(topicId, offset);
+  find: DelayedRows['find'] = async (_, positions) =>
+    positions.map(({ topicId, offset }) => this.model.delayedAt(topicId, offset));
 
   count: DelayedRows['count'] = async (_, now) => {
     const counts = { due: 0, notDue: 0, retrying: 0, blocked: 0 };

@@ -163,9 +163,9 @@ export class ListingStore {
   }
 
   /** See `keptRecords`. */
-  records(subscriptionUid: string, partition: number, jobs: readonly KnownJob[]) {
+  records(subscriptionUid: string, partition: number, jobs: readonly KnownJob[], maxBytes: number) {
     const names = jobs.map((each) => ({ ...each, subscriptionUid, partition }));
-    return keptRecords(this.dataSource.manager, names);
+    return keptRecords(this.dataSource.manager, names, maxBytes);
   }
 
   /** The offset to which the newest seek has moved the queue, by partition. */

@@ -197,8 +197,8 @@ export class ListJobs {
           },
           rows: rows.filter((each) => each.partition === partition),
           bounds: { from: Math.max(first, logStart(partition)), to },
-          keptRecords: (known) =>
-            (loading = loading.then(() => this.store.records(uid, partition, known))),
+          keptRecords: (known, maxBytes) =>
+            (loading = loading.then(() => this.store.records(uid, partition, known, maxBytes))),
         },
         question,
       );

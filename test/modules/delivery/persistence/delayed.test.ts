@@ -294,7 +294,10 @@ describe('delayed rows', () => {
       blocked: 3,
     });
     const position = { ...partition, topicId: TOPIC_ID, offset: 3 };
-    expect(await delayed.find(uid, position)).toMatchObject({ offset: 3, keyHash: 7 });
+    expect(await delayed.find(uid, [{ ...position, offset: 999 }, position])).toMatchObject([
+      undefined,
+      { offset: 3, keyHash: 7 },
+    ]);
     expect(await foundAfter({ writes: [retry(uid, 1, { orderKey })] })).toEqual([]);
     expect(await foundAfter({ freedKeys })).toEqual([2]);
     await delayed.expire({ ...partition, topicId: TOPIC_ID }, 3);

@@ -229,7 +229,7 @@ const LOADS: readonly Case[] = [
   ],
   ['requested retries', (source) => checkpoints(source).requestedRetries(['1'], [AT]), WHOLE],
   ['a small partition', (source) => checkpoints(source).acquire([OTHER])],
-  ['a delayed row', (source) => new DelayedStore(source).find(UID, { ...AT, offset: FEW })],
+  ['a delayed row', (source) => new DelayedStore(source).find(UID, [{ ...AT, offset: FEW }])],
   ['a search before anything is due', search(0)],
   ['a search when everything is due', search(9e12)],
   ['a search for the few urgent jobs', search(9e12, 'high')],

@@ -1,7 +1,9 @@
+import { nameOf } from '#engine/core/checkpoint.js';
 import { NEAR_MS } from '#engine/core/delays/lane-delays.js';
 import { STRETCH, type DelayedEvents } from '#engine/runtime/delayed-events.js';
-import type { DelayedRow } from '#engine/runtime/ports.js';
+import type { DelayedRow, KeyLine } from '#engine/runtime/ports.js';
 import type { SubscriberServices } from '#engine/runtime/subscriber.js';
+import { batched } from '#lib/async/group-commit.js';
 import type { LaneLeases } from './lane-leases.js';
 import type { OwnedQueue } from './queue-lanes.js';
 
@@ -12,6 +14,9 @@ import type { OwnedQueue } from './queue-lanes.js';
 const ROUND_EVERY_MS = 250;
 const KEYS_IN_A_ROUND = 500;
 const ROWS_IN_A_ROUND = 5 * KEYS_IN_A_ROUND;
+
+const rowsForEach = (keys: readonly KeyLine[]): number =>
+  Math.min(STRETCH, Math.floor(ROWS_IN_A_ROUND / keys.length));
 
 /**
  * Merges unique jobs that were evicted from memory and wait as `deferred` rows in Postgres. Only
@@ -25,6 +30,13 @@ const ROWS_IN_A_ROUND = 5 * KEYS_IN_A_ROUND;
 export class DeferredDuplicates {
   /** When the next round may start, in monotonic milliseconds. It is Infinity during a round. */
   private nextRoundAt = -Infinity;
+  /** Recalls rows of a key of one partition. Says whether it may have more; undefined if that failed. */
+  private readonly recall = batched(async (lines: readonly KeyLine[]) => {
+    const distinct = [...new Map(lines.map((line) => [line.orderKey, line])).values()];
+    const cut = await this.delayed.recallUnique(distinct, rowsForEach(distinct));
+    const keys = cut && new Set(cut.map(({ orderKey }) => orderKey));
+    return lines.map(({ orderKey }) => keys?.has(orderKey));
+  });
 
   constructor(
     private readonly queue: OwnedQueue,
@@ -61,19 +73,19 @@ export class DeferredDuplicates {
 
   /**
    * Merges the waiting jobs of one key now, as far as its lane has read them. A cancellation needs
-   * this first, or a duplicate would run in place of the cancelled job. The caller saves the
-   * changes.
+   * this first, or a duplicate would run in place of the cancelled job. Concurrent calls share their
+   * queries and checkpoints. The caller saves the changes.
    * @returns false if it could not finish, because the store fails or a lane has closed
    * @throws an error of the store
    */
   async mergeKey({ lane, owned }: LaneLeases, orderKey: string): Promise<boolean> {
-    const lines = [{ ...owned.owner.name, orderKey }];
+    const { name } = owned.owner;
     for (;;) {
       const hasRows = lane.delays.keys.mayHave(orderKey);
-      const cut = hasRows ? await this.delayed.recallUnique(lines, STRETCH) : [];
-      if (cut === undefined) return false;
+      const isCut = hasRows && (await this.recall(nameOf(name), { ...name, orderKey }));
+      if (isCut === undefined) return false;
       lane.advance(this.delayed.now);
-      if (cut.length === 0) return true;
+      if (!isCut) return true;
     }
   }
 
@@ -90,7 +102,7 @@ export class DeferredDuplicates {
     // job would stay in memory, however many jobs already wait for a worker.
     const isWorthIt = ([first, second]: readonly DelayedRow[]): boolean =>
       first!.blocked || (second !== undefined && first!.due! > this.delayed.now + NEAR_MS);
-    const rows = Math.min(STRETCH, Math.floor(ROWS_IN_A_ROUND / lines.length));
+    const rows = rowsForEach(lines);
     const unfinished = (await this.delayed.recallUnique(lines, rows, isWorthIt)) ?? lines;
     for (const { lane, orderKey } of unfinished) lane.unique.keysToMerge.add(orderKey);
   }

@@ -207,14 +207,20 @@ export class LaneLeases {
     return runs;
   }
 
+  /** Returns a `load` for `running` deliveries that share their queries. See `RecordLoader.loaderOf`. */
+  loaderOf(deliveries: readonly QueueDelivery[], maxBytes: number) {
+    const load = this.services.records.loaderOf(this.owned, deliveries, maxBytes);
+    return (delivery: QueueDelivery) => this.load(delivery, () => load(delivery));
+  }
+
   /**
    * Loads the record of a `running` delivery. If the log no longer has the event, the job is
    * skipped and recorded as a gap.
    * @returns false if the record cannot be loaded now
    */
-  async load(delivery: QueueDelivery, how: 'load' | 'loadToStore' = 'load'): Promise<boolean> {
+  private async load(delivery: QueueDelivery, read: () => Promise<void>): Promise<boolean> {
     try {
-      await this.inTurn(() => this.services.records[how](this.owned, delivery));
+      await this.inTurn(read);
     } catch (error) {
       if (!(error instanceof RecordMissing)) return this.warn(delivery.offset, error);
       this.lane.outcomes.skipAsGap(delivery, error.reason, this.owned.owner.liveOffset);
@@ -342,7 +348,8 @@ export class LaneLeases {
   async deadLetter(delivery: QueueDelivery, failure: Failure): Promise<SettleResult> {
     this.countFailure(delivery, failure);
     this.deadLettering.add(delivery);
-    const isLoaded = delivery.record !== undefined || (await this.load(delivery, 'loadToStore'));
+    const read = () => this.services.records.loadToStore(this.owned, delivery);
+    const isLoaded = delivery.record !== undefined || (await this.load(delivery, read));
     this.deadLettering.delete(delivery);
     if (isLoaded) delivery.unhandledSince = undefined;
     const { moment } = this;

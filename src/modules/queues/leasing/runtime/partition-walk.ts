@@ -19,10 +19,10 @@ import { hasOverflow } from './list-candidates.js';
 
 const RECORDS_AT_ONCE = 64;
 /**
- * How many stored records a request loads at once, divided among its partitions, but at least one
- * for each. A record can be a megabyte in size.
+ * How many bytes of stored records a request loads at once, divided among its partitions, but at
+ * least one record for each.
  */
-const ROWS_AT_ONCE = 16;
+const ROW_BYTES_AT_ONCE = 2_000_000;
 const READ_MS = 10_000;
 
 /** An offset that the walk has examined. Without `read`, it only moves the list's cursor. */
@@ -40,7 +40,10 @@ export interface WalkSources {
   readonly rows: readonly KnownJob[];
   /** The range of log offsets that the list may include. */
   readonly bounds: Readonly<Record<'from' | 'to', number>>;
-  keptRecords(jobs: readonly KnownJob[]): Promise<readonly (KeptRecord | undefined)[]>;
+  keptRecords(
+    jobs: readonly KnownJob[],
+    maxBytes: number,
+  ): Promise<readonly (KeptRecord | undefined)[]>;
 }
 
 /**
@@ -160,9 +163,10 @@ export class PartitionWalk {
     const { topicId, offset } = known;
     if (known.rowHasRecord) {
       if (!this.kept.has(known)) {
-        const next = this.known.slice(0, Math.ceil(ROWS_AT_ONCE / this.question.after.length));
-        const records = await this.sources.keptRecords(next);
-        this.kept = new Map(next.map((each, at) => [each, records[at]]));
+        const next = this.known.slice(0, this.question.count);
+        const maxBytes = ROW_BYTES_AT_ONCE / this.question.after.length;
+        const records = await this.sources.keptRecords(next, maxBytes);
+        this.kept = new Map(records.map((record, at) => [next[at]!, record]));
       }
       const kept = this.kept.get(known);
       return kept && ReadEvent.at(kept, { ...address, topicId, offset });

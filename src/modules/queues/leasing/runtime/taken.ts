@@ -65,10 +65,11 @@ export async function loadRecords(
   const failed = new Set<LaneLeases>();
   let bytes = 0;
   for (const { leases, deliveries } of taken) {
+    const load = leases.loaderOf(deliveries, maxBytes - bytes);
     for (const delivery of deliveries) {
       if (bytes >= maxBytes) return failed;
       const mustLoad = !leases.owned.decoding.isLoaded(delivery) && !failed.has(leases);
-      if (mustLoad && !(await leases.load(delivery))) failed.add(leases);
+      if (mustLoad && !(await load(delivery))) failed.add(leases);
       bytes += delivery.bytes;
     }
   }

@@ -1,4 +1,9 @@
+import { jest } from '@jest/globals';
+import { setImmediate as turn } from 'node:timers/promises';
+
 import { PARTITION } from '#engine/core/testing/store-model.js';
+import { ReadEvent } from '#engine/runtime/read-event.js';
+import { TOPIC_ID } from '#engine/runtime/testing/engine-simulation.js';
 import { QueueRun, type RunOptions } from './testing/queue-run.js';
 
 const PLAIN = { key: 'k', type: 'a', delayMs: 0, bytes: 100 };
@@ -181,6 +186,45 @@ describe('delayed unique jobs', () => {
     await run.crash();
     expect(store.model.earlyEnds.size).toBe(0);
   }
+
+  /** Cancels jobs at once. @returns the results, and how often the rows of their keys were read */
+  async function cancelTogether(offsets: readonly number[]) {
+    const { owner, records, store } = run.simulation;
+    const merges = jest.spyOn(owner.subscriber.cancellations['duplicates'], 'mergeKey');
+    const { linesOf } = store;
+    // The first read lasts until all calls have arrived.
+    const reads = jest.spyOn(store, 'linesOf').mockImplementation(async (...query) => {
+      while (merges.mock.calls.length < offsets.length) await turn();
+      return linesOf(...query);
+    });
+    const cancel = (offset: number) => {
+      const uniqueOrderKey = ReadEvent.of(records[offset]!).orderKey!;
+      const job = { topicId: TOPIC_ID, partition: 0, offset, filterRevision: 1, uniqueOrderKey };
+      return owner.subscriber.cancellations.apply(job);
+    };
+    const results = await run['withCheckpoints'](Promise.all(offsets.map(cancel)));
+    return { results, reads: reads.mock.calls.length };
+  }
+
+  it('share the reads of their rows if they are cancelled at once', async () => {
+    await start();
+    const offsets = Array.from({ length: 40 }, (_, at) => at);
+    await run.publish(offsets.map((at) => after(20, `key ${at}`)));
+    await receive();
+    await waitAndRecall(1_000);
+    expect(rowStates().filter((state) => state === 'deferred').length).toBeGreaterThan(30);
+    const { results, reads } = await cancelTogether(offsets);
+    expect(results).toEqual(offsets.map(() => 'cancelled'));
+    expect(reads).toBeLessThanOrEqual(2);
+    expect(await work(25)).toEqual([]);
+  });
+
+  it('merge 600 rows before concurrent calls cancel them, beside another key', async () => {
+    await crashWithDuplicates(600);
+    const { results } = await cancelTogether([602, 602, 1]);
+    expect(results.toSorted()).toEqual(['absent', 'cancelled', 'cancelled']);
+    expect(await work(30)).toEqual([]);
+  });
 
   it('run four times for 14 s of edits with a delay of 4 s', async () => {
     await start();

@@ -159,10 +159,10 @@ class BatchRequest {
   }
 
   private async loadSome(records: RecordLoader, some: readonly BatchMember[]): Promise<void> {
-    await records.loadFromRows(this.owned, some);
+    const load = records.loaderOf(this.owned, some);
     for (const member of some.filter((each) => !this.owned.decoding.isLoaded(each))) {
       try {
-        await records.load(this.owned, member);
+        await load(member);
       } catch (error) {
         if (!(error instanceof RecordMissing)) throw error;
         this.lane.outcomes.skipAsGap(member, error.reason, this.owned.owner.liveOffset);
