@@ -184,6 +184,9 @@ describe('40 topics with long names, eight services and 30 queues', () => {
     await expectText(page.getByRole('dialog'), BROKEN);
     await expectText(page.getByRole('dialog'), 'content-type: application/json');
     await expectWholeNames(page, 'dead-letter');
+    await page.goto(harness.url(`/subscriptions/${deadQueue}`));
+    await chooseAction(page, 'Purge');
+    await page.getByRole('dialog', { name: `Purge the queue of ${CHECKOUT}?` }).waitFor();
 
     for (const [offset, text, more] of [
       [2, 'A line of text', []],
@@ -318,6 +321,8 @@ describe('40 topics with long names, eight services and 30 queues', () => {
     const page = await harness.open(`/subscriptions/${webhook}`, { key });
     await expectText(page, 'It misses plain Kafka records.');
     await expectWholeNames(page, 'matches-nothing');
+    await page.getByRole('link', { name: '“Tenant of plain records”' }).click();
+    await page.waitForURL(`**/topics/${UNTENANTED}/settings?*`);
     await page.goto(harness.url('/subscriptions/from-the-portal'));
     await chooseAction(page, 'Resend a period');
     await press(page, 'Preview');

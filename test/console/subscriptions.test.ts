@@ -7,6 +7,7 @@ import type { Page } from 'playwright-core';
 import { certificate, localCertificate, localKey, privateKey } from '../support/certificate.js';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
+import { produce } from '../support/produce.js';
 import { misbehave, Receiver } from '../support/receiver.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
 import { untilMatches } from '../support/until-passes.js';
@@ -401,7 +402,7 @@ describe('subscriptions of a topic with a long name', () => {
     },
   );
 
-  it('are created once in the portal after a lost response', async () => {
+  it('are created and rotated once in the portal after a lost response', async () => {
     const { millrace } = harness;
     await millrace.must('PUT', `/v1/tenants/${tenant}`, { json: {} });
     const link = await millrace.must<{ url: string }>(
@@ -419,7 +420,16 @@ describe('subscriptions of a topic with a long name', () => {
     await expectText(page, 'The server is not responding.');
     await press(page.getByRole('dialog'), 'Add endpoint');
     await page.getByRole('dialog').waitFor({ state: 'detached' });
-    expect(await ofTenant()).toMatchObject({ data: [{ webhook: { url } }] });
+    const { data } = (await ofTenant()) as { data: { id: string }[] };
+    expect(data).toMatchObject([{ webhook: { url } }]);
+
+    await loseResponse(page, `/v1/portal/endpoints/${data[0]!.id}/secret/rotate`);
+    await press(page, 'Rotate');
+    await press(page, 'Rotate secret');
+    await expectText(page.getByRole('dialog'), 'The server is not responding.');
+    await press(page, 'Rotate secret');
+    await expectText(page, 'The previous secret that ends in');
+    expect(await read(`${data[0]!.id}/secret`)).toMatchObject({ secrets: [{}, {}] });
   });
 
   it('get one new secret from a rotation whose response was lost', async () => {
@@ -476,9 +486,31 @@ describe('subscriptions of a topic with a long name', () => {
       expect(await page.getByText('timeoutSeconds').count()).toBe(0);
       await link.click();
       await field(page, 'Timeout (seconds)').and(page.locator(':focus')).waitFor();
+      await page.goto(harness.url(`/topics/${topic}/events/0/0`));
+      await link.waitFor();
+      expect(await page.getByText('timeoutSeconds').count()).toBe(0);
     } finally {
       await receiver.close();
     }
+  });
+
+  it("name a plain record's attempt by its position on the tenant's page", async () => {
+    const { millrace } = harness;
+    const page = await harness.open(`/topics/${topic}/settings`);
+    await choose(page, 'Tenant of plain records', 'In a field');
+    await fill(page, { 'Tenant of plain records: field': 'customer' });
+    await expectGoodLooks(page, 'tenant-of-plain-records');
+    await press(page, 'Save');
+    await expectText(page, 'Saved.');
+    await millrace.createWebhook(topic, { url, retry: { maxAttempts: 1 } }, { tenant });
+    await produce(millrace.installation.kafka.brokers, topic, [
+      { value: JSON.stringify({ customer: tenant }) },
+    ]);
+    await untilMatches(() => millrace.must('GET', `/v1/activity/attempts?tenant=${tenant}`), {
+      data: [{ type: topic }],
+    });
+    await page.goto(harness.url(`/tenants/${tenant}`));
+    await expectText(page.getByRole('table', { name: 'Last attempts' }), 'Record 0:0');
   });
 
   it('write files to the S3 bucket of their form', async () => {

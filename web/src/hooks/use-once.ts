@@ -14,3 +14,21 @@ export function newUuid(): string {
 /** The headers with which all attempts of a form create only one thing. */
 export const useOnce = (): Record<string, string> =>
   useState(() => ({ 'idempotency-key': newUuid() }))[0];
+
+const newSecret = () =>
+  `whsec_${btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(32))))}`;
+
+const rotationOf = (seconds: string) => ({
+  secret: newSecret(),
+  previousExpiresInSeconds: Number(seconds),
+});
+
+/**
+ * The body of a secret's rotation, and the control of its overlap. A repeat with the same secret
+ * changes nothing, so another overlap needs another secret.
+ */
+export function useRotation() {
+  const [body, setBody] = useState(() => rotationOf('86400'));
+  const value = String(body.previousExpiresInSeconds);
+  return { body, overlap: { value, onChange: (seconds: string) => setBody(rotationOf(seconds)) } };
+}

@@ -23,13 +23,12 @@ import { SendAgain } from '../use-cases/send-again.js';
 import {
   endpointExample,
   RetrySinceBody,
-  RotateEndpointSecretBody,
   sendingSchema,
   sinceOf,
   type SendingView,
 } from './portal-endpoint.dto.js';
 import { progressSchema, progressView, type ProgressView } from './portal-progress.dto.js';
-import { secretsSchema, type SecretsView } from './secret.dto.js';
+import { RotateSecretBody, secretsSchema, type SecretsView } from './secret.dto.js';
 
 const secrets = { secrets: [{ secret: 'whsec_…', expiresAt: null }] };
 
@@ -86,16 +85,17 @@ export class PortalActionsController {
   @PortalRoute()
   @Explain({
     summary: "Rotate an endpoint's secret",
-    description: 'Generates a new secret. The former ones also sign until they expire.',
+    description:
+      'Adds a new secret. The former ones also sign until they expire. With `secret`, a repeat changes nothing.',
     request: { previousExpiresInSeconds: 3_600 },
     response: secrets,
   })
-  @ApiBody({ type: RotateEndpointSecretBody, required: false })
+  @ApiBody({ type: RotateSecretBody, required: false })
   @Responds({ status: 200, schema: secretsSchema })
   async rotate(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Body() body: RotateEndpointSecretBody,
+    @Body() body: RotateSecretBody,
   ): Promise<SecretsView> {
     return { secrets: await this.manageSecrets.rotate(principal, id, body) };
   }

@@ -21,7 +21,6 @@ import {
 } from '../domain/webhook/event-types.js';
 import type { WebhookDefinitions } from '../kinds/webhook-definitions.js';
 import type { Edit } from '../use-cases/change-subscription.js';
-import { overlapSchema } from './secret.dto.js';
 
 /** Every process keeps 32 revisions of each filter in memory. */
 const typeLimits = { count: 100, characters: 4_096 } as const;
@@ -50,11 +49,6 @@ export class PatchEndpointBody extends EndpointOptions {
   @OptionalField(s.string())
   readonly url?: string;
 }
-
-/** Body of POST …/secret/rotate. It is optional. */
-export class RotateEndpointSecretBody extends bodyOf({
-  previousExpiresInSeconds: s.optional(overlapSchema),
-}) {}
 
 /** Body of POST …/retry. */
 export class RetrySinceBody extends bodyOf({ since: s.time() }) {}

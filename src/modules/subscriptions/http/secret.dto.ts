@@ -1,8 +1,7 @@
 import { bodyOf } from '#lib/http/fields.js';
 import * as s from '#lib/json/schema.js';
 
-/** How long former secrets sign beside a new one, in seconds. */
-export const overlapSchema = s.integer({
+const overlapSchema = s.integer({
   minimum: 0,
   maximum: 604_800,
   default: 86_400,

@@ -79,7 +79,8 @@ const ACTIONS: Record<Entry['action'], string> = {
 };
 
 function detailsOf({ details: { fields = [], settings = [], ...others }, subject }: Entry): string {
-  const about = subject.type === 'subscription' ? 'any' : undefined;
+  const about =
+    subject.type === 'subscription' ? 'any' : subject.type === 'topic' ? 'topic' : undefined;
   const groups = settings.map((path) => path.split('.')[0]);
   const paths = [...fields.filter((field) => !groups.includes(field)), ...settings];
   const changed = new Set(paths.map((path) => mentionOf(path, about)?.label.split(':')[0] ?? path));

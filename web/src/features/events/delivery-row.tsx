@@ -1,6 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { Chip, EventLink } from '../../components';
 import { useSession } from '../session/session';
+import { FaultText } from '../subscriptions/detail/fault';
 import { nounsOf } from '../subscriptions/kinds';
 import { CancelButton } from './cancel-button';
 import { meaningOf, STATES } from './delivery-words';
@@ -129,7 +130,11 @@ export function DeliveryRow({ row, position, messageId, axis }: RowProps & { axi
       <div className="stack">
         <Track row={row} axis={axis} />
         <p className="small">{meaningOf(row)}</p>
-        {row.error && row.attempts.length === 0 && <p className="small">{row.error.message}</p>}
+        {row.error && row.attempts.length === 0 && (
+          <p className="small">
+            <FaultText {...row.error} kind={kind} subscription={id} />
+          </p>
+        )}
         <WorkerValue label="Progress" value={row.progress} />
         <WorkerValue label="Result" value={row.result} />
         {row.resultError && <p className="small">{row.resultError}</p>}

@@ -6,6 +6,7 @@ import { Chip, Loaded, Name, Section, SidePanel } from '../../components';
 import { GroupLines, oneRowEach } from '../groups/group-lines';
 import { HiddenContents } from '../session/needs-scope';
 import { useSession } from '../session/session';
+import { FaultText } from '../subscriptions/detail/fault';
 import { CancelButton } from './cancel-button';
 import { WorkerValue } from './delivery-row';
 import { isMatch, meaningOf, STATES, summaryOf } from './delivery-words';
@@ -30,11 +31,9 @@ import { Steps } from './steps';
 
 /** An event's state in one subscription. If it has not arrived, this says why, and what comes next. */
 function Outcome({ row }: { row: EventDelivery }) {
-  const { id, tenant, consumerGroup } = row.subscription;
+  const { id, kind, tenant, consumerGroup } = row.subscription;
   const [label, tone] = STATES[row.state];
-  const reason = [meaningOf(row), row.attempts.length === 0 && row.error?.message]
-    .filter(Boolean)
-    .join(' ');
+  const error = row.attempts.length === 0 && row.error;
   return (
     <li className="outcome" aria-label={consumerGroup ?? id}>
       <div className="row">
@@ -44,7 +43,11 @@ function Outcome({ row }: { row: EventDelivery }) {
       {!isMatch(row) && <MatchReason row={row} />}
       {tone !== 'good' && (
         <>
-          {reason && <p className="small">{reason}</p>}
+          {(meaningOf(row) || error) && (
+            <p className="small">
+              {meaningOf(row)} {error && <FaultText {...error} kind={kind} subscription={id} />}
+            </p>
+          )}
           <Steps row={{ ...row, attempts: row.attempts.slice(-1) }} />
         </>
       )}

@@ -3,16 +3,18 @@ import { useState } from 'react';
 import { api } from '../../api/client';
 import { Button, Confirm, confirming } from '../../components';
 import { useSession } from '../session/session';
+import { subjectOf } from '../subscriptions/title';
 import type { Place } from './event-name';
 
 interface Props {
-  subscription: { id: string; status: string };
+  subscription: { id: string; status: string; consumerGroup?: string };
   place: Place;
   label?: string;
 }
 
 /** Sends an event to a webhook or a queue again, after a question. It is absent if the key may not. */
-export function ResendButton({ subscription: { id, status }, place, label = 'Resend' }: Props) {
+export function ResendButton({ subscription, place, label = 'Resend' }: Props) {
+  const { id, status } = subscription;
   const [asks, setAsks] = useState(false);
   const { can } = useSession();
   const resend = useMutation({
@@ -34,7 +36,7 @@ export function ResendButton({ subscription: { id, status }, place, label = 'Res
       <output className="muted small">{resend.isSuccess && 'The resend has started.'}</output>
       {asks && (
         <Confirm
-          title={`Send this event to ${id}?`}
+          title={`Send this event to ${subjectOf(subscription)}?`}
           action="Send 1 event"
           {...confirming(resend)}
           onClose={() => setAsks(false)}

@@ -1,5 +1,6 @@
 import { TextView, Time } from '../../components';
 import { formatSeconds } from '../../lib/format';
+import { FaultText } from '../subscriptions/detail/fault';
 import { ATTEMPTS, STEPS } from './delivery-words';
 import type { EventDelivery } from './queries';
 import { StackTrace } from './stack-trace';
@@ -10,9 +11,11 @@ const TRIGGERS = { schedule: '', probe: 'probe', operation: 'on request' };
 function AttemptStep({
   attempt,
   isLast,
+  of,
 }: {
   attempt: EventDelivery['attempts'][number];
   isLast: boolean;
+  of?: EventDelivery['subscription'];
 }) {
   const { at, status, responseStatus, durationMs, trigger, error, debug } = attempt;
   const [label, tone] = ATTEMPTS[status];
@@ -22,6 +25,7 @@ function AttemptStep({
     TRIGGERS[trigger],
     debug?.worker && `worker ${debug.worker}`,
   ];
+  const fault = error && <FaultText {...error} kind={of?.kind} subscription={of?.id} />;
   const details = debug?.stack ?? error?.answer;
   return (
     <li className={`tone-${tone}`}>
@@ -34,7 +38,7 @@ function AttemptStep({
       </div>
       {error && details ? (
         <details open={isLast}>
-          <summary>{error.message}</summary>
+          <summary>{fault}</summary>
           {debug?.stack ? (
             <StackTrace stack={debug.stack} />
           ) : (
@@ -42,7 +46,7 @@ function AttemptStep({
           )}
         </details>
       ) : (
-        error?.message
+        fault
       )}
     </li>
   );
@@ -58,6 +62,7 @@ export function Steps({ row }: { row: Pick<EventDelivery, 'attempts'> & Partial<
         <AttemptStep
           key={index}
           attempt={attempt}
+          of={row.subscription}
           isLast={attempt === attempts.findLast(({ error }) => error)}
         />
       ))}

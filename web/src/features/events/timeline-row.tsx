@@ -2,6 +2,7 @@ import { Link, useSearch } from '@tanstack/react-router';
 import { Chip, EventLink, Time } from '../../components';
 import { formatSeconds, formatTime, plural } from '../../lib/format';
 import { GroupLines, oneRowEach } from '../groups/group-lines';
+import { FaultText } from '../subscriptions/detail/fault';
 import { meaningOf, STATES, STEPS } from './delivery-words';
 import { PanelLink, positionText, typeOrRecordOf } from './event-name';
 import type { Timeline } from './queries';
@@ -30,7 +31,8 @@ function Step({ step }: { step: Event['deliveries'][number] }) {
       {error && (
         <span className={failed ? 'timeline-error' : 'muted'}>
           {!failed && 'Earlier: '}
-          {error.message} {step.answer}
+          <FaultText {...error} kind={subscription.kind} subscription={subscription.id} />{' '}
+          {step.answer}
         </span>
       )}
       {next && (

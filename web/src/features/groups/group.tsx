@@ -3,6 +3,7 @@ import { Fragment, type ReactNode } from 'react';
 import type { ResponseOf, Schemas } from '../../api/client';
 import { Chip, EventLink, NONE, type Column, type Tone } from '../../components';
 import { formatCount, formatSeconds } from '../../lib/format';
+import { withLabels } from '../labels/labels';
 import { useSession } from '../session/session';
 import { HEALTH } from '../subscriptions/health';
 
@@ -40,7 +41,7 @@ export function statusOf({ state, message, queue, muted }: Figures) {
       message: 'The module that delivers its queues is not responding.',
     };
   if (!hasAlarm && queue?.state && queue.state !== 'healthy')
-    return { ...HEALTH[queue.state], message: queue.message };
+    return { ...HEALTH[queue.state], message: withLabels(queue.message ?? '', 'queue') };
   return muted
     ? { label: `${own.label}, muted`, tone: 'neutral' as const, message }
     : { ...own, message };

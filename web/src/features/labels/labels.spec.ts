@@ -13,6 +13,11 @@ it.each([
     'Set “It gets the events of all tenants” to go on.',
   ],
   ["The topic's maxEventBytes is 9.", undefined, "The topic's “Largest event” is 9."],
+  [
+    "Set the topic's tenantFrom and typeFrom.",
+    'webhook',
+    "Set the topic's “Tenant of plain records” and “Type of plain records”.",
+  ],
   ['To do it anyway, confirm with force.', undefined, 'To do it anyway, confirm here.'],
 ] as const)('puts labels into "%s" about %s', (message, about, expected) => {
   expect(withLabels(message, about)).toBe(expected);
@@ -20,6 +25,7 @@ it.each([
 
 it.each([
   ['It keeps to its maxPerSecond.', 'any'],
+  ['typeFrom must begin with body: or header:.', undefined],
   ['timeoutSeconds must be a number.', undefined],
   ['The topic "shop.maxEventBytes" has no partitions, and no toString.', 'queue'],
 ] as const)('leaves "%s" about %s as it is', (message, about) => {

@@ -11,8 +11,8 @@ export interface Mention {
   owner?: 'topic' | 'subscription';
 }
 
-/** The kind of subscription that a message is about; `any`: it is not known. */
-export type About = Draft['kind'] | 'any';
+/** What a message is about: a topic, a kind of subscription, or `any` of those kinds. */
+export type About = Draft['kind'] | 'any' | 'topic';
 
 const OF_TOPICS = new Map(
   Object.entries({
@@ -42,11 +42,15 @@ const NAME =
 
 /** The control of a setting's name or path; undefined if the console has none, or several. */
 export function mentionOf(name: string, about?: About): Mention | undefined {
-  const kinds = about === 'any' ? (Object.keys(GROUPS) as Draft['kind'][]) : about ? [about] : [];
+  const kinds = (Object.keys(GROUPS) as Draft['kind'][]).filter(
+    (kind) => about === kind || about === 'any',
+  );
   const [label, ...others] = kinds.flatMap(
     (kind) => settingsOf(kind).find(({ path }) => `.${path}`.endsWith(`.${name}`))?.label ?? [],
   );
   if (label && others.every((other) => other === label)) return { label, owner: 'subscription' };
+  // A source has a setting of this name too.
+  if (name === 'typeFrom' && !about) return undefined;
   if (OF_TOPICS.has(name)) return { label: OF_TOPICS.get(name)!, owner: 'topic' };
   const own = OF_DIALOGS.get(name.replace(/^limits\./, ''));
   return own ? { label: own } : undefined;

@@ -39,7 +39,8 @@ export function Message({ text, kind, ...given }: Owners & { text: string; kind?
     topic: given.topic ?? topic,
     subscription: given.subscription ?? page?.params.id,
   };
-  return partsOf(text, kind ?? (owners.subscription ? 'any' : undefined)).map((part, at) => {
+  const about = owners.subscription ? 'any' : owners.topic ? 'topic' : undefined;
+  return partsOf(text, kind ?? about).map((part, at) => {
     if (typeof part === 'string') return part;
     const name = part.owner && owners[part.owner];
     return name ? <Control key={at} {...part} name={name} /> : `“${part.label}”`;

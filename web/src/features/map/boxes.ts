@@ -3,6 +3,7 @@ import type { ResponseOf } from '../../api/client';
 import type { Tone } from '../../components';
 import { plural } from '../../lib/format';
 import { GROUP_STATES, isAlarming } from '../groups/group';
+import { withLabels } from '../labels/labels';
 import { HEALTH } from '../subscriptions/health';
 
 /** The boxes and arrows of the map. */
@@ -40,6 +41,9 @@ type Part = Partial<Pick<MapNode, 'state'>>;
 /** The name and the colour of a box's or an arrow's state; undefined: there is nothing to point out. */
 export const stateOf = ({ state }: Part): { label: string; tone: Tone } | undefined =>
   !state || state === 'healthy' ? undefined : { ...GROUP_STATES, ...HEALTH }[state];
+
+/** Why a box has its state. */
+export const messageOf = ({ message }: MapNode): string => withLabels(message ?? '', 'any');
 
 /** Whether somebody should look at a box or an arrow. */
 export const isTroubled = (part: Part): boolean => isAlarming(stateOf(part)?.tone ?? 'neutral');

@@ -6,6 +6,7 @@ import {
   EVIDENCE,
   isTroubled,
   KIND_NAMES,
+  messageOf,
   pageOf,
   stateOf,
   titleOf,
@@ -41,7 +42,7 @@ function sizeOf(node: MapNode, prefix: string): Sized {
 
 function Box(props: Sized & { node: MapNode; prefix: string; x: number; y: number }) {
   const { node, prefix, x, y, width, height } = props;
-  const { id, kind, name, message, perSecond, deadLetters } = node;
+  const { id, kind, name, perSecond, deadLetters } = node;
   const [title, state] = [titleOf(node), stateOf(node)];
   const isTopic = kind === 'topic';
   const rate = isTopic && perSecond ? formatRate(perSecond) : undefined;
@@ -63,7 +64,7 @@ function Box(props: Sized & { node: MapNode; prefix: string; x: number; y: numbe
     >
       <Link {...pageOf(node)}>
         <title>
-          {`${title}: ${[what, state?.label ?? rate, dead].filter(Boolean).join(', ')}. ${message ?? ''}`.trim()}
+          {`${title}: ${[what, state?.label ?? rate, dead].filter(Boolean).join(', ')}. ${messageOf(node)}`.trim()}
         </title>
         <rect width={width} height={height} rx={isTopic ? 12 : 5} />
         <text className="map-name">

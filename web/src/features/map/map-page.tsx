@@ -18,12 +18,12 @@ import { useDebounced } from '../../hooks/use-debounced';
 import { useSetParams } from '../../hooks/use-param';
 import { formatCount, formatRate } from '../../lib/format';
 import { NeedsGroups } from '../groups/group-actions';
-import { withLabels } from '../labels/labels';
 import { DeadLetters } from '../subscriptions/health';
 import {
   EVIDENCE,
   isTroubled,
   KIND_NAMES,
+  messageOf,
   needsAttention,
   pageOf,
   stateOf,
@@ -63,7 +63,7 @@ function Arrows({ parts: { nodes, edges } }: { parts: MapParts }) {
           detail={KIND_NAMES[node.kind]}
         />{' '}
         {state && (
-          <Chip tone={state.tone} title={node.message ?? undefined}>
+          <Chip tone={state.tone} title={messageOf(node)}>
             {state.label}
           </Chip>
         )}{' '}
@@ -121,12 +121,7 @@ function Shortcuts({ nodes }: SystemMap) {
     <nav className="row small map-shortcuts" aria-label="Needs attention">
       <span className="muted">Needs attention:</span>
       {troubled.slice(0, MAX_SHORTCUTS).map((node) => (
-        <Link
-          key={node.id}
-          to="/map"
-          search={{ around: node.id }}
-          title={node.message ?? undefined}
-        >
+        <Link key={node.id} to="/map" search={{ around: node.id }} title={messageOf(node)}>
           <Chip tone={isTroubled(node) ? stateOf(node)!.tone : 'bad'}>
             {isTroubled(node) ? stateOf(node)!.label : `${formatCount(node.deadLetters)} dead`}:{' '}
             {titleOf(node)}
@@ -181,7 +176,7 @@ function MapView({ map }: { map: SystemMap }) {
       </search>
       {map.omissions.length > 0 && <Notice tone="warn">{map.omissions.join(' ')}</Notice>}
       <Shortcuts {...map} />
-      {focused?.message && <p>{withLabels(focused.message, 'any')}</p>}
+      {focused?.message && <p>{messageOf(focused)}</p>}
       {onlyTrouble && <p>This is only the part of the map that needs attention.</p>}
       {isTooLarge && !view && (
         <Notice>This is too much for a picture. Search for a part of it.</Notice>

@@ -3,6 +3,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { api } from '../../api/client';
 import { Panel, Table, type Column } from '../../components';
+import { withLabels } from '../labels/labels';
 
 interface Failing {
   uid: string;
@@ -16,7 +17,7 @@ const REFRESH_MS = 60_000;
 
 const COLUMNS: Column<Failing>[] = [
   { header: 'Source or schedule', cell: ({ link }) => link },
-  { header: 'Reason', cell: ({ reason }) => reason },
+  { header: 'Reason', cell: ({ reason }) => withLabels(reason ?? '') },
 ];
 
 async function failingSources(signal: AbortSignal): Promise<Failing[]> {

@@ -4,6 +4,7 @@ import { api } from '../../api/client';
 import { Chip, Name, NONE, Time, TopicLink, type Column } from '../../components';
 import { formatCount, formatRelative } from '../../lib/format';
 import { GroupChip, GroupLink, StoppedAt, type Group } from '../groups/group';
+import { withLabels } from '../labels/labels';
 import { useSession } from '../session/session';
 import { HEALTH, lossText } from '../subscriptions/health';
 import { nounsOf } from '../subscriptions/kinds';
@@ -73,10 +74,8 @@ function Reason({ id, kind, health }: Concern) {
     refetchInterval: FAILURES_REFRESH_MS,
   });
   const error = enabled ? data?.data[0]?.example?.error.message : undefined;
-  const text = error
-    ? reasonOf({ ...health, message: `Jobs fail with “${error}”.` })
-    : reasonOf(health);
-  return <div className="whole-text muted">{shortened(text)}</div>;
+  const message = error ? `Jobs fail with “${error}”.` : withLabels(health.message ?? '', kind);
+  return <div className="whole-text muted">{shortened(reasonOf({ ...health, message }))}</div>;
 }
 
 /** A handler's error can be very long. */
@@ -86,7 +85,7 @@ function GroupReason(group: Group) {
   return (
     <div className="whole-text muted">
       <StoppedAt {...group} limit={1} />
-      {group.message}
+      {withLabels(group.message ?? '', 'queue')}
     </div>
   );
 }

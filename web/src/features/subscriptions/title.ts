@@ -26,3 +26,10 @@ export function useTitle(row: Titled): string {
 
 /** `useTitle` for a table's cell. */
 export const SubscriptionTitle = (row: Titled): string => useTitle(row);
+
+/** A subscription in a question. The id of a service's queue is generated, and means nothing. */
+export const subjectOf = ({
+  id,
+  queue,
+  consumerGroup = queue?.consumerGroup ?? undefined,
+}: Titled): string => (consumerGroup ? `the queue of ${consumerGroup}` : id);

@@ -42,6 +42,8 @@ export const TOPIC_LABELS = {
   deduplicationSeconds: 'Drop duplicates for',
   maxEventBytes: 'Largest event',
   cloudEventsHeaders: 'CloudEvents headers',
+  tenantFrom: 'Tenant of plain records',
+  typeFrom: 'Type of plain records',
   decode: 'Decode with the schema registry',
   retentionSeconds: 'Keep events for',
   retentionBytes: 'Keep per partition',

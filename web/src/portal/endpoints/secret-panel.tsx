@@ -17,6 +17,7 @@ import {
   Time,
   type Closable,
 } from '../../components/portable';
+import { useRotation } from '../../hooks/use-once';
 import { RECEIVERS } from '../model/receivers';
 import { api, useSession } from '../session';
 
@@ -31,19 +32,16 @@ const OVERLAPS = {
 };
 
 function RotateDialog(props: Closable & { id: string; onRotated: (all: Secret[]) => void }) {
-  const [overlap, setOverlap] = useState('86400');
+  const { body, overlap } = useRotation();
   const rotate = useMutation({
     mutationFn: () =>
-      api('POST', '/v1/portal/endpoints/{id}/secret/rotate', {
-        params: { id: props.id },
-        body: { previousExpiresInSeconds: Number(overlap) },
-      }),
+      api('POST', '/v1/portal/endpoints/{id}/secret/rotate', { params: { id: props.id }, body }),
     onSuccess({ secrets }) {
       props.onRotated(secrets);
       props.onClose();
     },
   });
-  const atOnce = overlap === '0';
+  const atOnce = overlap.value === '0';
   return (
     <Confirm
       title="Rotate the signing secret"
@@ -55,8 +53,7 @@ function RotateDialog(props: Closable & { id: string; onRotated: (all: Secret[])
       <SelectField
         label="The current secret expires"
         options={OVERLAPS}
-        value={overlap}
-        onChange={setOverlap}
+        {...overlap}
         hint={
           atOnce
             ? 'Your server will reject requests until it has the new secret. Use this after a leak.'

@@ -1,4 +1,5 @@
-import { use, type ReactNode } from 'react';
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
 import type { Schemas } from '../../../api/client';
 import { Chip, Table, Time, type Column } from '../../../components';
 import { formatSeconds } from '../../../lib/format';
@@ -8,10 +9,11 @@ import {
   PanelLink,
   positionText,
   readPlace,
+  recordNameOf,
   usePanel,
   withTopic,
 } from '../../events/event-name';
-import { SubscriptionContext } from '../detail/use-subscription';
+import { subscriptionQuery } from '../queries';
 import { DeliveryPanel } from './delivery-panel';
 
 /** An attempt in a list. */
@@ -30,9 +32,11 @@ export const attemptKey = (attempt: Attempt): string =>
     attempt.status,
   ].join();
 
-/** An attempt names its topic only if its subscription has several. */
-function AttemptedEvent({ type, eventId, topic }: Attempt) {
-  return <EventName type={type} id={eventId} topic={topic ?? use(SubscriptionContext)?.topic} />;
+/** An attempt names its topic only if its subscription has several. A plain record's name needs it. */
+function AttemptedEvent({ type, eventId, topic, subscription }: Attempt) {
+  const enabled = !topic && recordNameOf(eventId) !== undefined;
+  const { data } = useQuery({ ...subscriptionQuery(subscription), enabled, staleTime: 60_000 });
+  return <EventName type={type} id={eventId} topic={topic ?? data?.topic} />;
 }
 
 const EVENT: Column<Attempt> = {

@@ -2,6 +2,7 @@ import type { Schemas } from '../../../api/client';
 import { Chip, Facts, Section, Time } from '../../../components';
 import { formatSeconds } from '../../../lib/format';
 import { meaningOf, STATES } from '../../events/delivery-words';
+import { FaultText } from '../detail/fault';
 
 /** A job or a delivery. */
 export type WorkRecord = Schemas['DeliveryView'] &
@@ -28,7 +29,7 @@ export function RecordSummary({ record }: { record: WorkRecord }) {
         facts={{
           State: <StateChip state={record.state} />,
           Reason: meaningOf(record) || undefined,
-          'Last error': record.error?.message,
+          'Last error': record.error && <FaultText {...record.error} />,
           Attempts: record.attempts,
           Created: time(record.createdAt),
           Started: time(record.startedAt),

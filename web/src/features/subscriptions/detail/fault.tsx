@@ -1,16 +1,17 @@
 import type { Schemas } from '../../../api/client';
 import { TextView } from '../../../components';
+import type { About } from '../../labels/labels';
 import { Message } from '../../labels/message';
 
 type Fault = Schemas['AttemptFaultView'];
-type Props = Pick<Fault, 'code' | 'message'> & { kind?: 'queue'; subscription?: string };
+type Props = Pick<Fault, 'code' | 'message'> & { kind?: About; subscription?: string };
 
 /** Each error of a handler has this code, so it adds nothing to the message. */
 const HANDLER_FAILED = 'QUEUES.RETURNED';
 
-/** A fault's message. A handler's own words stay as they are. */
+/** A fault's message. The words of a handler or an operator stay as they are. */
 export const FaultText = ({ code, message, kind, subscription }: Props) =>
-  code === HANDLER_FAILED ? (
+  code === HANDLER_FAILED || code === 'QUEUES.REJECTED' ? (
     message
   ) : (
     <Message text={message} kind={kind} subscription={subscription} />

@@ -4,7 +4,7 @@ import { Checkbox, Panel, SelectField, TextArea, TextField } from '../../../comp
 import { plural } from '../../../lib/format';
 import { CHECKINGS, TOPIC_LABELS as LABELS } from '../topic-words';
 import { AmountField } from './amount-field';
-import { UNITS, type AmountName, type Draft } from './settings';
+import { PLACES, UNITS, type AmountName, type Draft } from './settings';
 
 const CUSTOMERS_SEE = {
   all: 'The whole payload',
@@ -24,6 +24,37 @@ function headersHint({ copiedHeaders: sign }: Schemas['TopicView']): string {
   return sign
     ? `The ${sign.attribute} at offset ${sign.offset} of partition ${sign.partition} looks copied. ${rule}`
     : rule;
+}
+
+const PLACE_KINDS = { none: 'They have none', header: 'In a header', field: 'In a field' };
+
+type PlaceProps = {
+  label: string;
+  value: Draft['typeFrom'];
+  onChange: (value: Draft['typeFrom']) => void;
+  disabled: boolean;
+};
+
+function PlaceField({ label, value: [kind, name], onChange, disabled }: PlaceProps) {
+  return (
+    <>
+      <SelectField
+        {...{ label, disabled }}
+        options={PLACE_KINDS}
+        value={kind}
+        onChange={(next) => onChange([next, name])}
+      />
+      {kind !== 'none' && (
+        <TextField
+          label={`${label}: ${kind}`}
+          hint="It applies to records that are written from now on."
+          disabled={disabled}
+          value={name}
+          onChange={(next) => onChange([kind, next])}
+        />
+      )}
+    </>
+  );
 }
 
 function Group({ title, children }: { title: string; children: ReactNode }) {
@@ -110,6 +141,9 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
           options={HEADER_MODES}
           {...field('cloudEventsHeaders')}
         />
+        {PLACES.map((name) => (
+          <PlaceField key={name} label={LABELS[name]} {...field(name)} />
+        ))}
         <Checkbox
           label={LABELS.decode}
           hint="Turns Avro and Protobuf into JSON, including for existing subscriptions. It needs SCHEMA_REGISTRY_URL."

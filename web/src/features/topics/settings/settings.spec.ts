@@ -14,6 +14,8 @@ const topic: Settings = {
   openToTenants: false,
   portal: false,
   customerTransform: { omit: ['cost', 'items.cost'] },
+  tenantFrom: { header: 'x-tenant' },
+  typeFrom: null,
   decode: 'none',
   cloudEventsHeaders: 'check',
 };
@@ -34,6 +36,20 @@ describe("the form of a topic's settings", () => {
     expect(changesOf(topic, draft)).toEqual({ customerTransform: { keep: ['id', 'total'] } });
     expect(changesOf(topic, { ...draft, customersSee: 'all' })).toEqual({
       customerTransform: null,
+    });
+  });
+
+  it('moves the tenant and the type of plain records', () => {
+    const draft = draftOf(topic);
+    expect(
+      changesOf(topic, {
+        ...draft,
+        tenantFrom: ['none', 'x-tenant'],
+        typeFrom: ['field', ' a.kind '],
+      }),
+    ).toEqual({ tenantFrom: null, typeFrom: { field: 'a.kind' } });
+    expect(changesOf(topic, { ...draft, tenantFrom: ['field', 'x-tenant'] })).toEqual({
+      tenantFrom: { field: 'x-tenant' },
     });
   });
 

@@ -29,8 +29,14 @@ export type AmountName = keyof typeof UNITS;
 const STEPS = ['checkSchemas', 'enforceSchemas', 'requireSchemas'] as const;
 const CHECKINGS = ['off', 'check', 'enforce', 'require'];
 
+/** The settings that say where a plain record has an attribute. */
+export const PLACES = ['tenantFrom', 'typeFrom'] as const;
+type PlaceName = (typeof PLACES)[number];
+type Place = { header?: string; field?: string } | null;
+
 /** The settings that can change. */
 export type Settings = Record<AmountName | 'partitions', number> &
+  Record<PlaceName, Place> &
   Record<(typeof STEPS)[number] | 'requireTenant' | 'openToTenants' | 'portal', boolean> & {
     decode: 'none' | 'registry' | 'registry-values';
     cloudEventsHeaders: 'check' | 'trust' | 'ignore';
@@ -38,7 +44,8 @@ export type Settings = Record<AmountName | 'partitions', number> &
   };
 
 /** The settings as the form holds them. */
-export interface Draft extends Record<AmountName, Amount> {
+export interface Draft
+  extends Record<AmountName, Amount>, Record<PlaceName, [kind: string, name: string]> {
   partitions: string;
   checking: string;
   requireTenant: boolean;
@@ -88,6 +95,15 @@ function customerTransformOf(topic: Settings, { customersSee, paths }: Draft) {
   return customersSee === 'all' ? null : { [customersSee]: lines.filter(Boolean) };
 }
 
+const entryOf = (place: Place) =>
+  Object.entries(place ?? {})[0] ?? (['none', ''] as Draft[PlaceName]);
+
+/** It returns the topic's own object if the form has not changed that. */
+function placeOf(present: Place, [kind, name]: Draft[PlaceName]): Place {
+  if (kind === 'none') return null;
+  return entryOf(present).join() === [kind, name.trim()].join() ? present : { [kind]: name.trim() };
+}
+
 /** The form's values for a topic. */
 export const draftOf = (topic: Settings): Draft => ({
   ...mapAmounts((name) => amountOf(topic[name], UNITS[name])),
@@ -97,6 +113,8 @@ export const draftOf = (topic: Settings): Draft => ({
   openToTenants: topic.openToTenants,
   portal: topic.portal,
   ...hidingOf(topic),
+  tenantFrom: entryOf(topic.tenantFrom),
+  typeFrom: entryOf(topic.typeFrom),
   decodes: topic.decode !== 'none',
   keepsKeys: topic.decode === 'registry-values',
   cloudEventsHeaders: topic.cloudEventsHeaders,
@@ -109,6 +127,7 @@ export function changesOf(topic: Settings, draft: Draft): Partial<Settings> {
   const wanted = {
     ...mapAmounts((name) => valueOf(draft[name], UNITS[name])),
     ...Object.fromEntries(STEPS.map((step, index) => [step, index < level])),
+    ...Object.fromEntries(PLACES.map((name) => [name, placeOf(topic[name], draft[name])])),
     partitions: Number(draft.partitions),
     requireTenant: draft.requireTenant,
     openToTenants: draft.openToTenants,

@@ -4,12 +4,13 @@ import { api, needsForce } from '../../../../api/client';
 import { Confirm, type Closable } from '../../../../components';
 import { plural } from '../../../../lib/format';
 import { subscriptionQuery } from '../../queries';
+import { subjectOf } from '../../title';
 import { useStats, useSubscription } from '../use-subscription';
 import { useOperation } from './use-operation';
 
-/** Deletes the subscription after the user has typed its id. */
+/** Deletes the subscription after the user has typed its id, or its service's. */
 export function DeleteDialog({ onClose }: Closable) {
-  const { id } = useSubscription();
+  const { id, queue } = useSubscription();
   const client = useQueryClient();
   const navigate = useNavigate();
   const remove = useMutation({
@@ -23,10 +24,10 @@ export function DeleteDialog({ onClose }: Closable) {
   const force = needsForce(remove.error);
   return (
     <Confirm
-      title={`Delete ${id}?`}
+      title={`Delete ${subjectOf({ id, queue })}?`}
       action={force ? 'Delete it anyway' : 'Delete the subscription'}
       danger
-      mustType={id}
+      mustType={queue?.consumerGroup ?? id}
       busy={remove.isPending}
       error={remove.error}
       onConfirm={() => remove.mutate(force)}
@@ -48,14 +49,19 @@ function useConfirmed(send: () => Promise<{ id: string }>, onClose: () => void) 
 
 /** Empties a queue. */
 export function PurgeDialog({ onClose }: Closable) {
-  const { id } = useSubscription();
+  const { id, queue } = useSubscription();
   const { data: stats } = useStats();
   const operation = useConfirmed(
     () => api('POST', '/v1/queues/{id}/purge', { params: { id } }),
     onClose,
   );
   return (
-    <Confirm title={`Purge ${id}?`} action="Purge the queue" danger {...operation}>
+    <Confirm
+      title={`Purge ${subjectOf({ id, queue })}?`}
+      action="Purge the queue"
+      danger
+      {...operation}
+    >
       {stats && 'backlog' in stats && (
         <p>
           The queue has {stats.unread > 0 && 'about '}

@@ -93,7 +93,7 @@ function OfKind({ stats }: { stats: SubscriptionStats }) {
 /** The subscription's main figures. The panels below them report a request that fails. */
 export function Figures() {
   const { data: stats } = useStats();
-  // The count can be 0 while a service runs. Its own page has its members.
+  // A service polls only for the partitions that it takes from the queue, so it may count as none.
   const hasWorkers = !useSubscription().queue?.consumerGroup;
   return (
     <Stats>

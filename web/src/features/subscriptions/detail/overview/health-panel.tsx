@@ -20,13 +20,18 @@ const ADVICE: Record<string, string> = {
 
 function Line(line: Omit<Finding, 'advice'> & { advice: ReactNode }) {
   const { tone, title, advice, tab, state } = line;
-  const { id, kind } = useSubscription();
+  const { id, kind, topic, currentTopics = [topic] } = useSubscription();
+  const onlyTopic = currentTopics.length === 1 ? currentTopics[0] : undefined;
   return (
     <li className={`tone-${tone}`}>
       <div>
         <strong>{title}</strong>{' '}
         <span className="muted">
-          {typeof advice === 'string' ? <Message text={advice} kind={kind} /> : advice}
+          {typeof advice === 'string' ? (
+            <Message text={advice} kind={kind} topic={onlyTopic} />
+          ) : (
+            advice
+          )}
         </span>
       </div>
       {tab && (

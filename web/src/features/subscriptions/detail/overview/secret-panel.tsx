@@ -13,6 +13,7 @@ import {
   Time,
   type Closable,
 } from '../../../../components';
+import { useRotation } from '../../../../hooks/use-once';
 import { useSubscription } from '../use-subscription';
 
 function Secrets() {
@@ -48,21 +49,12 @@ function Secrets() {
   );
 }
 
-const newSecret = () =>
-  `whsec_${btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(32))))}`;
-
 function RotateDialog({ onClose, onRotated }: Closable & { onRotated: () => void }) {
   const { id, uid } = useSubscription();
-  const [seconds, setSeconds] = useState(86_400);
-  // A repeat with the same secret rotates nothing.
-  const [secret, setSecret] = useState(newSecret);
+  const { body, overlap } = useRotation();
   const client = useQueryClient();
   const rotate = useMutation({
-    mutationFn: () =>
-      api('POST', '/v1/subscriptions/{id}/secret/rotate', {
-        params: { id },
-        body: { secret, previousExpiresInSeconds: seconds },
-      }),
+    mutationFn: () => api('POST', '/v1/subscriptions/{id}/secret/rotate', { params: { id }, body }),
     gcTime: 0,
     onSuccess: async () => {
       await client.resetQueries({ queryKey: ['secrets', uid] });
@@ -74,7 +66,7 @@ function RotateDialog({ onClose, onRotated }: Closable & { onRotated: () => void
     <Confirm
       title="Rotate the secret?"
       action="Rotate the secret"
-      danger={seconds === 0}
+      danger={overlap.value === '0'}
       {...confirming(rotate)}
       onClose={onClose}
     >
@@ -84,11 +76,7 @@ function RotateDialog({ onClose, onRotated }: Closable & { onRotated: () => void
       </p>
       <SelectField
         label="The old secret expires"
-        value={String(seconds)}
-        onChange={(value) => {
-          setSeconds(Number(value));
-          setSecret(newSecret());
-        }}
+        {...overlap}
         options={{ '0': 'Now', '3600': 'In 1 hour', '86400': 'In 1 day', '604800': 'In 7 days' }}
       />
     </Confirm>
