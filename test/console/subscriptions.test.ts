@@ -496,6 +496,7 @@ describe('subscriptions of a topic with a long name', () => {
 
   it("name a plain record's attempt by its position on the tenant's page", async () => {
     const { millrace } = harness;
+    await millrace.must('PUT', `/v1/tenants/${tenant}`, { json: {} });
     const page = await harness.open(`/topics/${topic}/settings`);
     await choose(page, 'Tenant of plain records', 'In a field');
     await fill(page, { 'Tenant of plain records: field': 'customer' });
