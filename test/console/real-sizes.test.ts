@@ -185,8 +185,8 @@ describe('40 topics with long names, eight services and 30 queues', () => {
     await expectText(page.getByRole('dialog'), 'content-type: application/json');
     await expectWholeNames(page, 'dead-letter');
     await page.goto(harness.url(`/subscriptions/${deadQueue}`));
-    await chooseAction(page, 'Purge');
-    await page.getByRole('dialog', { name: `Purge the queue of ${CHECKOUT}?` }).waitFor();
+    await chooseAction(page, 'Delete');
+    await page.getByRole('dialog', { name: `Delete the queue of ${CHECKOUT}?` }).waitFor();
 
     for (const [offset, text, more] of [
       [2, 'A line of text', []],
