@@ -683,7 +683,7 @@ export interface components {
                     }[];
                     /**
                      * Format: date-time
-                     * @description At most ten years ahead. A time in the past means now.
+                     * @description At most ten years ahead. A time in the past means now, but a change refuses one that is over five minutes old.
                      */
                     readonly publishAt?: string;
                     /** @description From now. */
