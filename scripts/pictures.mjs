@@ -23,7 +23,13 @@ const picturesOf = ({ partition, offset }, portal) => [
   { name: 'event', path: `/console/topics/github/events/${partition}/${offset}`, height: 900 },
   { name: 'subscriptions', path: '/console/subscriptions?sort=-delivered' },
   { name: 'dead-letters', path: '/console/subscriptions/issue-tracker/deliveries?state=dead' },
-  { name: 'map', path: '/console/map?around=all', width: 2140, height: 700 },
+  {
+    name: 'map',
+    path: '/console/map?around=all',
+    width: 1600,
+    height: 700,
+    click: ['text=Fit the window'],
+  },
   { name: 'timeline', path: `/console/timelines?id=${REFUNDED_ORDER}`, height: 700 },
   { name: 'cluster', path: '/console/cluster' },
   {
