@@ -18,6 +18,7 @@ import { ScheduleEvents } from '#modules/scheduler/use-cases/schedule-events.js'
 import type { Accepted } from '#modules/scheduler/use-cases/store-scheduled-events.js';
 import { eventually } from '../../support/eventually.js';
 import { describeBatches } from './batches.js';
+import { describeChanges } from './changes.js';
 import { describeCommands } from './commands.js';
 import { describeDeletedTopics } from './deleted-topics.js';
 import { describeReplacing } from './replacing.js';
@@ -523,6 +524,7 @@ describe('the dispatcher', () => {
 
 describeBatches(() => app);
 describeReplacing(() => app, hold);
+describeChanges(() => app);
 describeCommands(() => app);
 describeTenantRates(() => app);
 describeDeletedTopics(() => app);

@@ -75,14 +75,19 @@ const MARK = `
     date_part('epoch', now() - publish_at) AS "lateSeconds"
   FROM chosen ORDER BY before`;
 
-/** Published events count too: they would keep their ids from the next owner of the tenant's id. */
+/**
+ * Published events count too: they would keep their ids from the next owner of the tenant's id.
+ * It locks in the order that cancellations use. What they remove meanwhile counts, because an empty
+ * result means that none is left.
+ */
 const FORGET_OF_TENANT = `
-  WITH forgotten AS (
-    DELETE FROM scheduled_events WHERE message_id = ANY(ARRAY(
-      SELECT message_id FROM scheduled_events WHERE tenant = $1 AND tenant <> ''
-      LIMIT ${ROUND.events} FOR UPDATE))
+  WITH chosen AS (
+    SELECT message_id, seq FROM scheduled_events WHERE tenant = $1 AND tenant <> '' LIMIT ${ROUND.events}
+  ), forgotten AS (
+    DELETE FROM scheduled_events WHERE message_id = ANY(ARRAY(SELECT message_id FROM scheduled_events
+      WHERE message_id = ANY(ARRAY(SELECT message_id FROM chosen)) ORDER BY message_id FOR UPDATE))
     RETURNING seq)
-  SELECT seq::float8 FROM forgotten`;
+  SELECT seq::float8 FROM forgotten UNION SELECT seq::float8 FROM chosen`;
 
 const FORGET_REQUESTS_OF_TENANT = `
   WITH bytes AS (DELETE FROM daily_bytes WHERE tenant = $1)

@@ -71,6 +71,14 @@ export async function removeUnpublished(
     [seqs],
   );
   await lockDueLists(manager, lists);
+  await removeFromLockedLists(manager, seqs);
+}
+
+/** Like `removeUnpublished`, for a caller that has locked the due lists. */
+export async function removeFromLockedLists(
+  manager: EntityManager,
+  seqs: readonly number[],
+): Promise<void> {
   const removed = await manager.query<DueListCounts[]>(REMOVE, [seqs]);
   await updateDueLists(
     manager,

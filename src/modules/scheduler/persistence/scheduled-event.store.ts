@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { columnsOf } from '#lib/database/columns-of.js';
 import { expendable } from '#lib/database/failover/writes.js';
 import { prepared } from '#lib/database/session.js';
 import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
@@ -14,7 +15,13 @@ import {
   type ScheduledEventName,
 } from '../domain/scheduled-event.js';
 import type { Timing } from '../domain/timing.js';
-import { lockDueLists, preferIndexes, removeUnpublished, updateDueLists } from './due-lists.js';
+import {
+  lockDueLists,
+  preferIndexes,
+  removeFromLockedLists,
+  removeUnpublished,
+  updateDueLists,
+} from './due-lists.js';
 import {
   chainKey,
   insertEvent,
@@ -58,6 +65,13 @@ export interface FirstRequest {
   readonly answer: readonly ScheduledEvent[];
 }
 
+/** A new time for an event, and the topic for which it then waits. */
+export interface Move {
+  readonly event: ScheduledEvent;
+  readonly timing: Timing;
+  readonly topicUid: string;
+}
+
 const SWEEP_ROWS = 2_000;
 
 /** `s` is the scheduled event, `e` its unpublished row, and `l` its due list. */
@@ -69,8 +83,29 @@ const FIELDS = `s.id, s.source, s.type, s.key, nullif(s.tenant, '') AS tenant, s
   s.event_id AS "eventId"`;
 const EVENTS = `scheduled_events s LEFT JOIN unpublished_events e ON e.seq = s.seq
   LEFT JOIN due_lists l ON l.list = e.list`;
-const NAMED = `s.topic = $1 AND s.id = $2 AND s.tenant = $3 AND ($4::text IS NULL OR s.source = $4)
-  AND (s.topic_uid = $5) IS NOT FALSE`;
+
+/** Selects from the events `s` of each name. Two show that a name is ambiguous. */
+const named = (columns: string, tables: string): string => `
+  SELECT found.* FROM unnest($2::text[], $4::text[]) AS n (id, source), LATERAL (
+    SELECT ${columns} FROM ${tables}
+    WHERE s.topic = $1 AND s.id = n.id AND s.tenant = $3 AND (s.source = n.source) IS NOT FALSE
+      AND (s.topic_uid = $5) IS NOT FALSE LIMIT 2) AS found`;
+
+const LOCK = `
+  SELECT uid FROM scheduled_events
+  WHERE message_id = ANY(ARRAY(${named('message_id', 'scheduled_events s')}))
+  ORDER BY message_id FOR UPDATE`;
+
+const MOVE = `
+  WITH moved AS (
+    UPDATE unpublished_events e SET error = NULL, topic_uid = m."topicUid",
+      publish_at = ${timeOf('m."publishAt"', 'm."delaySeconds"')}
+    FROM json_to_recordset($1)
+      AS m (seq bigint, "topicUid" uuid, "publishAt" timestamptz, "delaySeconds" float8)
+    WHERE e.seq = m.seq AND e.seq = ANY($2) RETURNING e.message_id, e.topic_uid, e.publish_at)
+  UPDATE scheduled_events s SET version = version + 1, topic_uid = moved.topic_uid,
+    publish_at = moved.publish_at, sweep_at = moved.publish_at + ${REMEMBER}
+  FROM moved WHERE s.message_id = moved.message_id AND s.message_id = ANY($3)`;
 
 /** It reads only the rounds of an event's block. The event's time is rounded to milliseconds. */
 const LOCATE = `
@@ -152,10 +187,14 @@ const withDates = (event: ScheduledEvent): ScheduledEvent => ({
   createdAt: new Date(event.createdAt),
 });
 
-/** Deletes locked events in any status. */
-async function removeAll(manager: EntityManager, events: readonly ScheduledEvent[]): Promise<void> {
+async function forget(manager: EntityManager, events: readonly ScheduledEvent[]): Promise<void> {
   const ids = events.map((event) => event.messageId);
   await manager.query(`DELETE FROM scheduled_events WHERE message_id = ANY($1)`, [ids]);
+}
+
+/** Deletes locked events in any status. */
+async function removeAll(manager: EntityManager, events: readonly ScheduledEvent[]): Promise<void> {
+  await forget(manager, events);
   await removeUnpublished(manager, events);
 }
 
@@ -261,26 +300,32 @@ export class ScheduledEventStore {
     return today.bytes;
   }
 
-  /** The events with a name. Two show that the name is ambiguous. */
-  find(name: ScheduledEventName, manager = this.dataSource.manager): Promise<ScheduledEvent[]> {
-    return this.read(
-      manager,
-      `SELECT ${FIELDS} FROM ${EVENTS} WHERE ${NAMED} LIMIT 2`,
-      this.parametersOf(name),
-    );
+  /** The events with these names, of one topic and tenant. Two show that a name is ambiguous. */
+  find(
+    names: readonly ScheduledEventName[],
+    manager = this.dataSource.manager,
+  ): Promise<ScheduledEvent[]> {
+    return this.read(manager, named(FIELDS, EVENTS), this.parametersOf(names));
   }
 
-  /** Like `find`. Until the commit, the dispatcher cannot take the events. */
-  async lock(manager: EntityManager, name: ScheduledEventName): Promise<ScheduledEvent[]> {
-    const locked = await manager.query<{ uid: string }[]>(
-      `SELECT uid FROM scheduled_events s WHERE ${NAMED} ORDER BY message_id LIMIT 2 FOR UPDATE`,
-      this.parametersOf(name),
-    );
-    // A replacement may have deleted the row while this statement waited for it.
-    if (locked.length === 0)
-      return (await this.find(name, manager)).length > 0 ? this.lock(manager, name) : [];
-    await lockDueLists(manager, [dueListOf(name.topic, name.tenant)]);
-    return this.find(name, manager);
+  /**
+   * Like `find`, for names with different ids. Until the commit, the dispatcher cannot take the events.
+   * @returns the events of each name; undefined if its event came too late for the lock, as a
+   *   replacement does. Ask in a new transaction then, which keeps the order of the locks.
+   */
+  async lock(
+    manager: EntityManager,
+    names: readonly ScheduledEventName[],
+  ): Promise<(ScheduledEvent[] | undefined)[]> {
+    const rows = await manager.query<{ uid: string }[]>(LOCK, this.parametersOf(names));
+    const locked = new Set(rows.map(({ uid }) => uid));
+    const { topic, tenant } = names[0]!;
+    if (locked.size > 0) await lockDueLists(manager, [dueListOf(topic, tenant)]);
+    const byId = Map.groupBy(await this.find(names, manager), ({ id }) => id);
+    return names.map(({ id }) => {
+      const found = byId.get(id) ?? [];
+      return found.length === 1 && !locked.has(found[0]!.uid) ? undefined : found;
+    });
   }
 
   /** The whole event; undefined if it has been published. */
@@ -315,44 +360,33 @@ export class ScheduledEventStore {
     );
   }
 
-  /** Gives a locked event, which waits or has failed, another time. Then it waits for this topic. */
-  async move(
-    manager: EntityManager,
-    event: ScheduledEvent,
-    timing: Timing,
-    topicUid: string,
-  ): Promise<void> {
-    await manager.query(
-      `WITH moved AS (
-         UPDATE unpublished_events SET error = NULL, topic_uid = $3,
-           publish_at = ${timeOf('$4::timestamptz', '$5::float8')}
-         WHERE seq = $1 RETURNING publish_at)
-       UPDATE scheduled_events SET version = version + 1, topic_uid = $3,
-         publish_at = moved.publish_at, sweep_at = moved.publish_at + ${REMEMBER}
-       FROM moved WHERE message_id = $2`,
-      [
-        event.seq,
-        event.messageId,
-        topicUid,
-        'publishAt' in timing ? timing.publishAt : null,
-        'delaySeconds' in timing ? timing.delaySeconds : null,
-      ],
-    );
-    const revived = Number(event.status === 'failed');
-    const list = dueListOf(event.topic, event.tenant);
+  /**
+   * Gives locked events of one due list, which wait or have failed, other times.
+   * @returns the events as they are now
+   */
+  async move(manager: EntityManager, moves: readonly Move[]): Promise<ScheduledEvent[]> {
+    if (moves.length === 0) return [];
+    const rows = moves.map(({ event: { seq }, timing, topicUid }) => ({
+      seq,
+      topicUid,
+      ...timing,
+    }));
+    const events = moves.map(({ event }) => event);
+    await manager.query(MOVE, [JSON.stringify(rows), ...columnsOf(events, 'seq', 'messageId')]);
+    const revived = events.filter(({ status }) => status === 'failed').length;
+    const list = dueListOf(events[0]!.topic, events[0]!.tenant);
     await updateDueLists(manager, [{ list, waiting: revived, failed: -revived, bytes: 0 }]);
+    return this.find(events, manager);
   }
 
-  /** Removes a locked event, which waits or has failed. Its id becomes free. */
-  async remove(manager: EntityManager, event: ScheduledEvent): Promise<void> {
-    const [{ list, bytes }] = await manager.query<[{ list: string; bytes: number }]>(
-      `WITH forgotten AS (DELETE FROM scheduled_events WHERE message_id = $1),
-         removed AS (DELETE FROM unpublished_events WHERE seq = $2 RETURNING list, bytes)
-       SELECT * FROM removed`,
-      [event.messageId, event.seq],
+  /** Removes events from `lock`, which wait or have failed. Their ids become free. */
+  async remove(manager: EntityManager, events: readonly ScheduledEvent[]): Promise<void> {
+    if (events.length === 0) return;
+    await forget(manager, events);
+    await removeFromLockedLists(
+      manager,
+      events.map(({ seq }) => seq),
     );
-    const failed = Number(event.status === 'failed');
-    await updateDueLists(manager, [{ list, waiting: failed - 1, failed: -failed, bytes: -bytes }]);
   }
 
   /** The requests that have used these idempotency keys, by key. */
@@ -471,7 +505,9 @@ export class ScheduledEventStore {
     return events.filter((event) => !this.topics.isDeleted(event));
   }
 
-  private parametersOf({ topic, id, tenant, source }: ScheduledEventName): unknown[] {
-    return [topic, id, tenant ?? '', source ?? null, this.topics.uidOf(topic)];
+  private parametersOf(names: readonly ScheduledEventName[]): unknown[] {
+    const { topic, tenant } = names[0]!;
+    const [ids, sources] = columnsOf(names, 'id', 'source');
+    return [topic, ids, tenant ?? '', sources, this.topics.uidOf(topic)];
   }
 }

@@ -105,7 +105,7 @@ export class FindScheduledEvents {
     principal: Principal,
     name: ScheduledEventName,
   ): Promise<{ scheduled: ScheduledEvent; content: CloudEvent | undefined }> {
-    const scheduled = theOnly(await this.store.find(permitted(principal, name)));
+    const scheduled = theOnly(await this.store.find([permitted(principal, name)]));
     const mayRead = hasAnyScope(principal, 'consume', 'browse') && seesTopic(principal, name.topic);
     const whole = mayRead ? await this.store.contentOf(scheduled) : undefined;
     return {
