@@ -17,6 +17,8 @@ type DeadLetter = components['schemas']['DeadLetterSummaryView'];
 /** For help texts. */
 export const NAME_FORMS = "a message id, the publisher's own id, a key, or partition:offset";
 const SHOWN = 10;
+/** Millrace's limit for the parameter `name`. */
+const LONGEST_NAME = 1_024;
 
 /** Whether a name has the form of a message id. */
 export const isMessageId = (name: string): boolean => /^msg_[a-z2-7]{26}$/.test(name);
@@ -40,13 +42,16 @@ export function ambiguous(name: string, found: readonly (Place & { id: string })
   return new Failure('failed', [head, ...lines].join('\n'));
 }
 
-/** All dead letters of a subscription, oldest first. */
-export const deadLettersOf = (session: Session, id: string): Promise<DeadLetter[]> =>
-  entriesOf(
-    session.withProgress((query) =>
-      session.request('GET', '/v1/subscriptions/{id}/dead-letters', { params: { id }, query }),
+/** The dead letters of a subscription, oldest first: all, or at least those that a name can mean. */
+export function deadLettersOf(session: Session, id: string, name = ''): Promise<DeadLetter[]> {
+  const only = name !== '' && name.length <= LONGEST_NAME && { name };
+  const path = '/v1/subscriptions/{id}/dead-letters';
+  return entriesOf(
+    session.withProgress((page) =>
+      session.request('GET', path, { params: { id }, query: { ...page, ...only } }),
     ),
   );
+}
 
 /**
  * Those with this key, or the one at this position.

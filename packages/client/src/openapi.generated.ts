@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 9139150087cc0f3a122ba88e2b135e35e84089b0aded3790477c773bbf07ac31
+ * Source: 11d4d3c45f7cb1ed8dc13a10fb77f3374c181cd92ceeafcd1f6a2f07aff3e1a9
  */
 export interface paths {
     "/livez": {
@@ -942,7 +942,7 @@ export interface paths {
         put?: never;
         /**
          * Create a source
-         * @description Without `id`, Millrace generates one: this is how a tenant's key creates a source. Returns 409 if the id is taken. The key also needs the right to publish to the topic.
+         * @description Without `id`, Millrace generates one: this is how a tenant's key creates a source. Returns 409 if the id is taken. The key also needs the right to publish to the topic. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
          */
         post: operations["SourcesController_create"];
         delete?: never;
@@ -1014,7 +1014,7 @@ export interface paths {
         put?: never;
         /**
          * Create a subscription
-         * @description Subscribes to a topic as a stream, queue, webhook or batch. By default, it gets only events from now on. Without `id`, Millrace generates one. Returns 409 if the id is taken.
+         * @description Subscribes to a topic as a stream, queue, webhook or batch. By default, it gets only events from now on. Without `id`, Millrace generates one. Returns 409 if the id is taken. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
          */
         post: operations["SubscriptionsController_create"];
         delete?: never;
@@ -1230,7 +1230,7 @@ export interface paths {
         put?: never;
         /**
          * Add an endpoint
-         * @description Creates a webhook with the default settings. It gets events from now on, from all present and future topics of the portal.
+         * @description Creates a webhook with the default settings. It gets events from now on, from all present and future topics of the portal. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
          */
         post: operations["PortalEndpointsController_create"];
         delete?: never;
@@ -2770,7 +2770,7 @@ export interface paths {
         put?: never;
         /**
          * Create a batch job
-         * @description Fixes a range of a topic and cuts it into slices for workers. With `files`, Millrace exports the range itself.
+         * @description Fixes a range of a topic and cuts it into slices for workers. With `files`, Millrace exports the range itself. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
          */
         post: operations["JobsController_create"];
         delete?: never;
@@ -3215,7 +3215,7 @@ export interface components {
         RescheduleBody: {
             /**
              * Format: date-time
-             * @description At most ten years ahead. A time in the past means now.
+             * @description At most ten years ahead. A time in the past means now, but a change refuses one that is over five minutes old.
              */
             publishAt?: string;
             /** @description From now. */
@@ -5952,6 +5952,8 @@ export interface components {
                 readOnly?: boolean;
                 /** @description The names of changed fields. */
                 fields?: string[];
+                /** @description What has changed within those fields, such as `queue.leaseSeconds`. */
+                settings?: string[];
                 /** @description Of a schema. */
                 eventType?: string;
                 /** @description The schema's newest version; 0: the type has none. */
@@ -9521,7 +9523,7 @@ export interface operations {
                 tenant?: string;
                 /** @description The events of a batch fail alone: the response has an `error` for each refused one. Not with `Idempotency-Key`. */
                 partial?: boolean;
-                /** @description At most ten years ahead. A time in the past means now. */
+                /** @description At most ten years ahead. A time in the past means now, but a change refuses one that is over five minutes old. */
                 publishAt?: string;
                 /**
                  * @description From now.
@@ -13112,6 +13114,8 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
+                /** @description Only those with this message id, publisher's id or key, or the one at this `partition:offset` with its duplicates. */
+                name?: string;
             };
             header?: never;
             path: {

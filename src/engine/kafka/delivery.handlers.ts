@@ -6,6 +6,7 @@ import type {
   DeadLetterDeletion,
   DeadLetterPage,
   DeadLetterRequest,
+  DeadLettersRequest,
   DeletionRequest,
   DeliveryRequests,
   LetterChoice,
@@ -56,7 +57,7 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
     }
 
     @HandlesRequest(requests.deadLetters)
-    deadLetters(@Payload() request: PageRequest): Promise<DeadLetterPage> {
+    deadLetters(@Payload() request: DeadLettersRequest): Promise<DeadLetterPage> {
       return this.letters.list(request);
     }
 

@@ -66,19 +66,28 @@ export class DeadLetterStore {
    * A page of a subscription's dead letters, oldest first, without their events.
    * @param namesTopics whether to include each one's topic, for a subscription with a list of
    *   topics
+   * @param name only those with this message id, own id, key or `partition:offset`
    */
   async list(
     subscriptionUid: string,
     limit: number,
     after: DeadLetterPosition = FIRST_DEAD,
     namesTopics = false,
+    name?: string,
   ): Promise<readonly DeadLetterSummary[]> {
     const rows = await this.dataSource.query<SummaryRow[]>(
       `SELECT ${DEAD_COLUMNS}, e.summary FROM pending_records e
        WHERE e.subscription_uid = $1 AND e.state = 'dead'
          AND (e.dead_at, e.id) > ($2::timestamptz, $3::bigint)
+         ${name === undefined ? '' : `AND ${HAS_NAME}`}
        ORDER BY e.dead_at, e.id LIMIT $4`,
-      [subscriptionUid, after.deadAt, after.id, limit],
+      [
+        subscriptionUid,
+        after.deadAt,
+        after.id,
+        limit,
+        ...(name === undefined ? [] : formsOf(name)),
+      ],
     );
     return rows.map((row) => ({ ...summaryOf(row), ...(namesTopics && { topic: row.topic }) }));
   }
@@ -275,6 +284,22 @@ const removing = (condition: string): string => `
     WHERE e.id = t.id AND t.passed IS NOT TRUE
   )
   SELECT * FROM target`;
+
+/** A name as a JSON string, and as a partition and an offset if it has that form. */
+function formsOf(name: string): unknown[] {
+  const [, partition, offset] = /^(\d{1,9}):(\d{1,15})$/.exec(name) ?? [];
+  return [JSON.stringify(name), partition, offset];
+}
+
+/**
+ * Whether a row has the name whose `formsOf` are $5 to $7. It searches the summary's text, as
+ * `MESSAGE_ID` does. A position also selects its duplicates, which its message id would name too.
+ */
+const HAS_NAME = `(${['messageId', 'eventId', 'key']
+  .map((field) => `strpos(summary::text, '"${field}":' || $5) > 0`)
+  .join(' OR ')}
+  OR ${MESSAGE_ID} = ANY (ARRAY(SELECT ${MESSAGE_ID} FROM pending_records
+    WHERE subscription_uid = $1 AND state = 'dead' AND partition = $6 AND "offset" = $7)))`;
 
 const DEAD_COLUMNS = `e.id, e.topic, e.partition, e."offset", e.attempts, e.dead_at, e.error,
   e.move_error`;

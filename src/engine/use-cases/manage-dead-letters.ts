@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type {
   DeadLetterPage,
-  PageRequest,
+  DeadLettersRequest,
   DeadLetterRequest,
   DeadLetterDeletion,
 } from '#kafka/contracts/delivery-requests.js';
@@ -55,9 +55,10 @@ export class ManageDeadLetters {
    * Returns a page of a subscription's dead letters, the earliest first, without payloads.
    * @throws CursorInvalid, DatabaseUnavailable
    */
-  async list({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<DeadLetterPage> {
+  async list(request: DeadLettersRequest): Promise<DeadLetterPage> {
+    const { subscriptionUid, limit, after: cursor, name } = request;
     const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
-      this.deadLetters.list(subscriptionUid, count, after, this.namesTopics(subscriptionUid)),
+      this.deadLetters.list(subscriptionUid, count, after, this.namesTopics(subscriptionUid), name),
     );
     return { deadLetters: data.map(shown), next: nextCursor };
   }

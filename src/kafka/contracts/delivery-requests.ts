@@ -22,7 +22,7 @@ import { leaderEpochsSchema } from '#model/subscriptions/subscription-state.js';
 import { auditEntrySchema } from './audit.contracts.js';
 import { backlogRequest } from './backlog.contracts.js';
 import { defineRequest, type JsonSchema } from './contract.js';
-import { aboutSubscription, anyList, naturalNumber } from './request-schemas.js';
+import { aboutSubscription, anyList, naturalNumber, urlText } from './request-schemas.js';
 import { deliveryStatusRequest, statusListRequest } from './status-requests.js';
 import { statusWaitsRequest } from './status-waits.js';
 
@@ -70,6 +70,13 @@ export const pageRequest = aboutSubscription({
   after: s.nullable(s.string()),
 });
 export type PageRequest = s.Infer<typeof pageRequest>;
+
+/** A request for a page of dead letters. */
+const deadLettersRequest = s.closed({
+  ...pageRequest.properties,
+  name: s.optional(urlText('Only those with this id, key or position.')),
+});
+export type DeadLettersRequest = s.Infer<typeof deadLettersRequest>;
 
 /** Chooses among the events that share a message id. */
 const at = s.optional(s.closed({ partition: naturalNumber, offset: naturalNumber }));
@@ -332,10 +339,10 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       waitingRequest,
       s.object({ waiting: anyList, partitions: anyList, next: s.nullable(s.string()) }),
     ),
-    deadLetters: request<PageRequest, DeadLetterPage>(
+    deadLetters: request<DeadLettersRequest, DeadLetterPage>(
       'dead-letters.list',
       `Dead letters of a ${kind} subscription, oldest first.`,
-      pageRequest,
+      deadLettersRequest,
       s.object({ deadLetters: anyList, next: s.nullable(s.string()) }),
     ),
     deadLetter: {

@@ -485,6 +485,10 @@ sources:
     for (const name of ['twice', '0:0'])
       expect(await refusal(`jobs cancel ${queue} ${name}`)).toContain('has 2 matches');
     for (const name of [key, '0:1', 'twice']) await must(`jobs reject ${queue} ${name}`);
+    const named = `/v1/subscriptions/${queue}/dead-letters?name=twice`;
+    expect(await millrace().must('GET', named)).toMatchObject({
+      data: [{ offset: 1 }, { offset: 2 }],
+    });
     expect(await one(`dead-letters show ${queue} twice`)).toMatchObject({ offset: 2 });
     expect(await one(`dead-letters show ${queue} 0:0`)).toMatchObject({ key });
     for (const name of [key, `0:0 --topic ${topic}`])

@@ -18,6 +18,8 @@ import { examples, facts, printableLines } from '../text.js';
 const PATH = '/v1/subscriptions/{id}/dead-letters';
 /** Millrace's limit for one request. */
 const MOST_NAMED = 1_000;
+/** Each search passes over all dead letters, so more names share one whole list. */
+const MOST_SEARCHES = 10;
 const NO_SCOPE = 'AUTH.SCOPE_MISSING';
 
 /** Adds `millrace dead-letters`. */
@@ -70,7 +72,7 @@ const list = (session: Session, subscription: string) =>
 
 /** The newest dead letter with a name. */
 async function newestNamed(session: Session, id: string, name: string) {
-  const all = await deadLettersOf(session, id);
+  const all = await deadLettersOf(session, id, name);
   const withId = all.filter(({ eventId }) => eventId === name);
   const found = withId.length > 0 ? withId : withKeyOrPlace(all, name);
   if (found.length === 0) throw noMatch('dead letter', name);
@@ -95,15 +97,22 @@ interface RetryOptions {
   readonly confirm?: string;
 }
 
+/** For each name, a list with the dead letters that it can mean. */
+async function candidatesOf(session: Session, id: string, names: readonly string[]) {
+  const all = names.length > MOST_SEARCHES ? await deadLettersOf(session, id) : undefined;
+  return Array.fromAsync(names, async (name) => all ?? deadLettersOf(session, id, name));
+}
+
 /** Replaces keys and positions with message ids. Nothing is sent if one of them matches nothing. */
 async function choiceOf(session: Session, id: string, names: string[]) {
   if (names.length === 0) return {};
   // A key that may retry but not list can only name ids.
   const isOneId = names.length === 1 && isMessageId(names[0]!);
-  const all = !isOneId && (await unless(NO_SCOPE, deadLettersOf(session, id)));
-  if (!all) return { ids: names };
+  const candidates = !isOneId && (await unless(NO_SCOPE, candidatesOf(session, id, names)));
+  if (!candidates) return { ids: names };
   let place: Place | undefined;
-  const ids = names.flatMap((name) => {
+  const ids = names.flatMap((name, at) => {
+    const all = candidates[at]!;
     const withId = all.filter((each) => each.id === name || each.eventId === name);
     // Publishers of different tenants or sources may use the same id.
     if (withId.some((each) => each.id !== withId[0]!.id)) throw ambiguous(name, withId);

@@ -14,7 +14,6 @@ import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#kits/subscriptions/http/operation.dto.js';
 import type { Page } from '#lib/collections/paging.js';
 import { chosenPosition } from '#lib/http/chosen-position.js';
-import { PageQuery } from '#lib/http/page-query.js';
 import * as s from '#lib/json/schema.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
@@ -32,6 +31,7 @@ import {
   DeleteLettersBody,
   failedExample,
   LetterQuery,
+  LettersQuery,
   deadLetterCountSchema,
   type DeadLetterWithEventView,
   type DeadLetterCountView,
@@ -61,9 +61,9 @@ export class SubscriptionDeadLettersController {
   async list(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Query() query: PageQuery,
+    @Query() query: LettersQuery,
   ): Promise<Page<DeadLetterSummary>> {
-    const page = { limit: query.limit, after: query.cursor ?? null };
+    const page = { limit: query.limit, after: query.cursor ?? null, name: query.name };
     const { deadLetters, next } = await this.askDelivery.execute(
       principal,
       id,

@@ -11,7 +11,8 @@ import {
 
 import { downstreamSchema } from '#kafka/contracts/activity.contracts.js';
 import { rangeCountSchema } from '#kafka/contracts/delivery-requests.js';
-import { bodyOf, OptionalField, QueryInteger } from '#lib/http/fields.js';
+import { bodyOf, OptionalField, OptionalText, QueryInteger } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
 import * as s from '#lib/json/schema.js';
 import {
   deadLetterSchema,
@@ -58,6 +59,15 @@ class TwoStepBody extends bodyOf({
   // Null is rejected: a script that has lost its confirmation must not act on all dead letters.
   confirmation: s.optional(s.string('Carries out a dry run. Send it without other fields.')),
 }) {}
+
+/** Query of GET …/dead-letters. */
+export class LettersQuery extends PageQuery {
+  @OptionalText(
+    1024,
+    "Only those with this message id, publisher's id or key, or the one at this `partition:offset` with its duplicates.",
+  )
+  readonly name?: string;
+}
 
 /** Query of GET and DELETE …/dead-letters/{messageId}. */
 export class LetterQuery {

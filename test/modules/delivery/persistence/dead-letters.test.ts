@@ -82,6 +82,39 @@ describe('the pending records of a subscription', () => {
     expect(await store.records(partition, writes)).toEqual([undefined, keptAt(2)]);
   });
 
+  it('list only the dead letters that a name can mean', async () => {
+    const uid = randomUUID();
+    const odd = 'größe "1"\\\n😀';
+    const named = (offset: number, names: object) =>
+      dead(uid, offset, { summary: { ...summaryAt(offset), ...names } });
+    const writes = [
+      named(1, { key: 'order-1' }),
+      named(2, { eventId: 'order-1' }),
+      named(3, { key: 'order-10', type: 'order-1', source: '"key":"order-1"' }),
+      named(4, { key: odd }),
+      named(5, { messageId: 'msg_4' }),
+      named(6, { key: '0:1' }),
+      retry(uid, 7, { summary: { ...summaryAt(7), key: 'order-1' } }),
+      dead(randomUUID(), 8),
+    ];
+    await written({ writes });
+    const offsetsOf = async (name: string) =>
+      (await deadLetters.list(uid, 10, undefined, false, name)).map(({ offset }) => offset);
+    const expected = {
+      'order-1': [1, 2],
+      [odd]: [4],
+      msg_4: [4, 5],
+      '0:5': [4, 5],
+      '0:1': [1, 6],
+      '1:1': [],
+      '0:7': [],
+      'event-8': [],
+      order: [],
+    };
+    for (const [name, offsets] of Object.entries(expected))
+      expect([name, (await offsetsOf(name)).toSorted((a, b) => a - b)]).toEqual([name, offsets]);
+  });
+
   it('list dead letters in pages, oldest first, without their events', async () => {
     const uid = randomUUID();
     await written({
