@@ -98,13 +98,27 @@ async function packAll(
   archive.finalize();
 }
 
+/** Joins the headers and contents of small files, because gzip takes each chunk to the thread pool. */
+async function* joined(chunks: AsyncIterable<unknown>): AsyncGenerator<Buffer> {
+  const held: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of chunks as AsyncIterable<Buffer>) {
+    held.push(chunk);
+    bytes += chunk.length;
+    if (bytes < GZIP.chunkSize) continue;
+    yield Buffer.concat(held.splice(0));
+    bytes = 0;
+  }
+  yield Buffer.concat(held);
+}
+
 /** Writes an archive. @throws the first error of `fill` or `store`, once both have ended */
 export async function writeArchive(plan: ArchivePlan): Promise<void> {
   // Each error travels down these streams, and `store` gets it while it reads.
   const archive = tar.pack().on('error', () => undefined);
   const packing = packAll(archive, plan).catch((error: unknown) => archive.destroy(error as Error));
   const gzip = addAbortSignal(plan.signal, createGzip(GZIP));
-  pipeline(Readable.from(archive), gzip).catch(() => undefined);
+  pipeline(Readable.from(joined(archive)), gzip).catch(() => undefined);
   try {
     await plan.store(gzip);
   } finally {

@@ -1,5 +1,5 @@
-import { constants, type Stats } from 'node:fs';
-import { open, readdir, stat, type FileHandle } from 'node:fs/promises';
+import { closeSync, constants, fstatSync, openSync, readSync, statSync, type Stats } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
 import { expecting } from '#lib/errors/error-code.js';
@@ -53,7 +53,19 @@ function requireReadable(path: string, file: Stats, dataDir: Stats): void {
   );
 }
 
-/** Lists the files of a data directory, and adds them to an archive. */
+function openUnlessMissing(path: string): (Disposable & { readonly fd: number }) | undefined {
+  try {
+    const fd = openSync(path, 'r');
+    return { fd, [Symbol.dispose]: () => closeSync(fd) };
+  } catch (error) {
+    return unlessMissing(error);
+  }
+}
+
+/**
+ * Lists the files of a data directory, and adds them to an archive. It blocks its thread, because for
+ * Postgres's many small files a trip to the thread pool costs more than the call itself.
+ */
 export class Copier {
   constructor(
     readonly dataDir: string,
@@ -64,7 +76,7 @@ export class Copier {
   /** A file, or a directory with all below it. It follows symbolic links, and leaves sockets out. */
   async list(path: string, skip?: RegExp): Promise<readonly Source[]> {
     if (skip?.test(path) || basename(path) === LOST_AND_FOUND) return [];
-    const found = await stat(join(this.dataDir, path)).catch(unlessMissing);
+    const found = statSync(join(this.dataDir, path), { throwIfNoEntry: false });
     if (found?.isFile()) return [{ path, sizeBytes: found.size }];
     if (!found?.isDirectory()) return [];
     const names = (await readdir(join(this.dataDir, path)).catch(unlessMissing)) ?? [];
@@ -83,12 +95,12 @@ export class Copier {
       this.onProgress({ step, doneBytes, totalBytes });
     };
     for (const { path, from = path, sizeBytes } of sources) {
-      await using handle = await open(join(this.dataDir, from)).catch(unlessMissing);
+      using handle = openUnlessMissing(join(this.dataDir, from));
       if (handle === undefined && tolerance.mayVanish) continue;
       if (handle === undefined) throw changed(path);
-      const file = await handle.stat();
+      const file = fstatSync(handle.fd);
       requireReadable(path, file, directory);
-      const chunks = chunksOf(handle, { path, sizeBytes }, tolerance, count);
+      const chunks = chunksOf(handle.fd, { path, sizeBytes }, tolerance, count);
       const content = sizeBytes === undefined ? undefined : { sizeBytes, chunks };
       await this.add({ path, mode: file.mode & 0o777, modifiedAt: file.mtime, content });
     }
@@ -96,14 +108,14 @@ export class Copier {
 }
 
 async function* chunksOf(
-  handle: FileHandle,
+  fd: number,
   { path, sizeBytes = 0 }: Source,
   { mayShrink }: Tolerance,
   count: (bytes: number) => void,
 ): AsyncGenerator<Buffer> {
   for (let position = 0; position < sizeBytes;) {
     const buffer = Buffer.alloc(Math.min(CHUNK_BYTES, sizeBytes - position));
-    const { bytesRead } = await handle.read(buffer, 0, buffer.length, position);
+    const bytesRead = readSync(fd, buffer, 0, buffer.length, position);
     if (bytesRead === 0 && !mayShrink) throw changed(path);
     const chunk = bytesRead === 0 ? buffer : buffer.subarray(0, bytesRead);
     position += chunk.length;

@@ -1,6 +1,13 @@
-import { createReadStream } from 'node:fs';
 import {
-  lchown,
+  closeSync,
+  createReadStream,
+  fsync,
+  futimesSync,
+  lchownSync,
+  openSync,
+  writeFileSync,
+} from 'node:fs';
+import {
   mkdir,
   open,
   readdir,
@@ -14,6 +21,7 @@ import {
 import { dirname, join, resolve, sep } from 'node:path';
 import { addAbortSignal, Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
+import { promisify } from 'node:util';
 
 import { errorCode } from '#lib/errors/error-code.js';
 import { syncDirectory } from '#lib/files/durable-directory.js';
@@ -26,6 +34,9 @@ import { BackupFailed } from './backup.errors.js';
 import { LOST_AND_FOUND, unlessMissing } from './copier.js';
 
 const CHUNK_BYTES = 256 * 1024;
+/** Files stay open until they are synced. Concurrent syncs share the commits of the disk's journal. */
+const MAX_OPEN_SYNCS = 16;
+const syncFile = promisify(fsync);
 
 /** Who must own a restored path; undefined: this process. */
 type Owners = (path: string) => SystemUser | undefined;
@@ -49,6 +60,7 @@ class NewDirectory {
   /** Relative to the data directory. */
   private readonly folders = new Set(['.']);
   private readonly topNames = new Set<string>();
+  private readonly syncs: Promise<void>[] = [];
   private ownerOf: Owners = () => undefined;
   private firstCreated: string | undefined;
   private isOccupied = false;
@@ -72,26 +84,37 @@ class NewDirectory {
     this.isOccupied = true;
     await handle.close();
     await writeFile(format, RESTORING, { flush: true });
-    await this.setOwner('format');
+    this.setOwner('format');
     await syncDirectory(dataDir);
   }
 
+  /** The file is on the disk only after `complete`. */
   async add({ path, mode, modifiedAt, content }: Entry): Promise<void> {
     this.topNames.add(path.split(sep)[0]!);
     if (content === undefined) return this.makeFolder(path, mode);
     await this.makeFolder(dirname(path), 0o700);
-    await using handle = await open(join(this.dataDir, path), 'wx', mode);
-    for await (const chunk of content.chunks) await handle.appendFile(chunk);
-    await handle.utimes(modifiedAt, modifiedAt);
-    await this.setOwner(path);
-    await handle.sync();
+    // For Postgres's many small files, a trip to the thread pool costs more than each of these calls.
+    const fd = openSync(join(this.dataDir, path), 'wx', mode);
+    try {
+      for await (const chunk of content.chunks) writeFileSync(fd, chunk);
+      futimesSync(fd, modifiedAt, modifiedAt);
+      this.setOwner(path);
+    } catch (error) {
+      closeSync(fd);
+      throw error;
+    }
+    const synced = syncFile(fd).finally(() => closeSync(fd));
+    // A later `add`, or `complete`, throws its error.
+    synced.catch(() => undefined);
+    if (this.syncs.push(synced) > MAX_OPEN_SYNCS) await this.syncs.shift();
   }
 
-  /** Brings all names to the disk, and then allows a start. */
+  /** Brings all files and names to the disk, and then allows a start. */
   async complete(format: string): Promise<void> {
     const { dataDir } = this;
     await this.add(entryOf(RESTORED, Buffer.alloc(0)));
     await this.add(entryOf('format.new', Buffer.from(`${format}\n`)));
+    await Promise.all(this.syncs);
     for (const folder of this.folders) await syncDirectory(join(dataDir, folder));
     await rename(join(dataDir, 'format.new'), join(dataDir, 'format'));
     await syncDirectory(dataDir);
@@ -101,6 +124,7 @@ class NewDirectory {
   /** Removes all that this restore has created, and nothing else. */
   async undo(): Promise<void> {
     if (!this.isOccupied) return;
+    await Promise.allSettled(this.syncs);
     this.topNames.delete(LOST_AND_FOUND);
     for (const name of [...this.topNames, 'format'])
       await rm(join(this.dataDir, name), { recursive: true, force: true });
@@ -118,13 +142,13 @@ class NewDirectory {
     if (this.folders.has(path)) return;
     await this.makeFolder(dirname(path), 0o700);
     await mkdir(join(this.dataDir, path), { mode: mode | 0o700 });
-    await this.setOwner(path);
+    this.setOwner(path);
     this.folders.add(path);
   }
 
-  private async setOwner(path: string): Promise<void> {
+  private setOwner(path: string): void {
     const owner = this.ownerOf(path);
-    if (owner !== undefined) await lchown(join(this.dataDir, path), owner.uid, owner.gid);
+    if (owner !== undefined) lchownSync(join(this.dataDir, path), owner.uid, owner.gid);
   }
 }
 
