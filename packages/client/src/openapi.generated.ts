@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 574b133c8559d1361f8e7bfc9cf722c9e31f3a3d1797c24c0588f7263274f668
+ * Source: 11d4d3c45f7cb1ed8dc13a10fb77f3374c181cd92ceeafcd1f6a2f07aff3e1a9
  */
 export interface paths {
     "/livez": {
@@ -1358,7 +1358,7 @@ export interface paths {
         put?: never;
         /**
          * Rotate an endpoint's secret
-         * @description Adds a new secret. The former ones also sign until they expire. With `secret`, a repeat changes nothing.
+         * @description Generates a new secret. The former ones also sign until they expire.
          */
         post: operations["PortalActionsController_rotate"];
         delete?: never;
@@ -4017,6 +4017,17 @@ export interface components {
             eventTypes?: string[] | null;
             url?: string;
         };
+        RotateEndpointSecretBody: {
+            /**
+             * @description The longest time for which former secrets still sign.
+             * @default 86400
+             */
+            previousExpiresInSeconds?: number;
+        };
+        RetrySinceBody: {
+            /** Format: date-time */
+            since: string;
+        };
         RotateSecretBody: {
             /**
              * @description Default: a generated secret.
@@ -4028,10 +4039,6 @@ export interface components {
              * @default 86400
              */
             previousExpiresInSeconds?: number;
-        };
-        RetrySinceBody: {
-            /** Format: date-time */
-            since: string;
         };
         DeleteLettersBody: {
             /** @description Change nothing. Return what would happen, and a `confirmation`. */
@@ -12848,7 +12855,7 @@ export interface operations {
                  *       "previousExpiresInSeconds": 3600
                  *     }
                  */
-                "application/json": components["schemas"]["RotateSecretBody"];
+                "application/json": components["schemas"]["RotateEndpointSecretBody"];
             };
         };
         responses: {
@@ -13107,6 +13114,8 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
+                /** @description Only those with this message id, publisher's id or key, or the one at this `partition:offset` with its duplicates. */
+                name?: string;
             };
             header?: never;
             path: {
