@@ -10,6 +10,8 @@ const STATEMENTS = `SELECT calls::int, round(total_plan_time) AS planning, round
   FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%'
   ORDER BY total_plan_time + total_exec_time DESC`;
 
+const whole = (megabytes) => Math.max(0, Math.round(megabytes));
+
 /** CPU seconds of this process, and of its children that have ended. */
 function callerSeconds() {
   const stat = readFileSync('/proc/self/stat', 'utf8');
@@ -64,8 +66,8 @@ export const meterOf = (site, explains) => async (work) => {
     caller,
     cpu: after.cpuSeconds - before.cpuSeconds + caller,
     postgres: after.cpuSecondsOf.postgres - before.cpuSecondsOf.postgres,
-    megabytes: Math.round(await growth()),
-    callerMegabytes: Math.round(await callerPeak()),
+    megabytes: whole(await growth()),
+    callerMegabytes: whole(await callerPeak()),
     requests: (await requestsOf(platform)) - requests,
     queries: rows.reduce((sum, { calls }) => sum + calls, 0),
     statements: explains ? rows.slice(0, 4).map(lineOf).join('') : '',
