@@ -5,20 +5,22 @@
  */
 import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
 
-/**
- * A relation with the rows of `lanes`, plus an equivalent row for each lane that is only listed in
- * `covered_lanes` because it is at the floor.
- */
-export const ALL_LANES = `(
+const allLanes = (floors: string): string => `(
   SELECT subscription_uid, topic, partition, filter_revision, seek, from_offset, reason,
     settled_until, unsettled, overflow, overflow_from FROM lanes
   UNION ALL
   SELECT subscription_uid, topic, partition, (filter_revisions -> partition::text)::int, 0::bigint,
     NULL::bigint, NULL::text, NULL::bigint, NULL::bigint[], NULL::text, NULL::bigint
-  FROM covered_lanes c JOIN partition_floors f USING (topic)
+  FROM covered_lanes c JOIN ${floors} f USING (topic)
   WHERE filter_revisions ? partition::text AND NOT EXISTS (
     SELECT FROM lanes WHERE subscription_uid = c.subscription_uid
       AND topic = c.topic AND partition = f.partition OFFSET 0))`;
+
+/**
+ * A relation with the rows of `lanes`, plus an equivalent row for each lane that is only listed in
+ * `covered_lanes` because it is at the floor.
+ */
+export const ALL_LANES = allLanes('partition_floors');
 
 /**
  * A relation with a row for each lane that has a stored position. It has the columns of
@@ -32,17 +34,21 @@ export const ALL_LANES = `(
  * A lane that is in neither `lanes` nor `covered_lanes` is missing here, and is still at its
  * subscription's start. The floor does not apply to it, because the owner may have advanced the
  * floor without knowing the subscription.
+ * @param floors SQL for the rows of `partition_floors` to use
  */
-export const LANE_POSITIONS = `(
+export const lanePositions = (floors: string): string => `(
   SELECT l.*, f.topic_id, f.leader_epoch, passed, lowest, s."offset" AS sought,
     coalesce(s."offset", lowest) AS position,
     CASE WHEN s."offset" IS NOT NULL THEN 'seek'
       WHEN l.from_offset IS NOT NULL OR lowest < passed THEN coalesce(l.reason, 'full') END AS behind
-  FROM ${ALL_LANES} l JOIN partition_floors f USING (topic, partition)
+  FROM ${allLanes(floors)} l JOIN ${floors} f USING (topic, partition)
     LEFT JOIN seeks s USING (subscription_uid, topic, partition, topic_id),
     LATERAL (SELECT coalesce(l.from_offset, f.floor) AS passed) AS own,
     LATERAL (SELECT least(passed, l.overflow_from) AS lowest) AS with_overflow
   WHERE f.floor IS NOT NULL)`;
+
+/** `lanePositions` in all partitions. */
+export const LANE_POSITIONS = lanePositions('partition_floors');
 
 /**
  * A condition on the rows of `WITH_POSITIONS`: the event of the pending record `e` will not be read

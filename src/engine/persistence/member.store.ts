@@ -10,7 +10,7 @@ import { prepared } from '#lib/database/session.js';
 import type { MemberReport } from '#model/deliveries/member-shapes.js';
 import type { StoredProgress } from '../core/checkpoint.js';
 import { WAITS_IN_MEMORY } from '../core/stored-states.js';
-import { LANE_POSITIONS } from './lane-positions.js';
+import { lanePositions } from './lane-positions.js';
 import { HAS_MEMBER } from './lane-tables.js';
 import { unpackOffsets } from './packed-offsets.js';
 import { ROWS_OF_KEY } from './pending-records.js';
@@ -33,6 +33,10 @@ const LOWEST_DELAYED = `least(${['true', 'false'].map(
       AND (attempts > 0 OR error IS NOT NULL) = ${hasFailed} AND ${filter(COUNTS)}
     ORDER BY "offset" LIMIT 1)`,
 )})`;
+
+/** SQL: one floor by its key. A plan from a time with few topics would otherwise read all floors. */
+const ASKED_FLOOR = `(
+  SELECT * FROM partition_floors WHERE topic = $2 AND partition = asked.partition OFFSET 0)`;
 
 /**
  * A key can have a million `deferred` rows, so this reads only its first. If that is blocked, the key
@@ -62,7 +66,7 @@ const PROGRESS = `
       WHERE subscription_uid = $1 AND topic = $2 AND partition = asked.partition
         AND state = 'requested' AND NOT taken) AS "isTroubled"
   FROM unnest($3::int[]) AS asked (partition)
-  LEFT JOIN LATERAL (SELECT * FROM ${LANE_POSITIONS} l
+  LEFT JOIN LATERAL (SELECT * FROM ${lanePositions(ASKED_FLOOR)} l
     WHERE subscription_uid = $1 AND partition = asked.partition OFFSET 0) AS l ON l.topic = $2
   LEFT JOIN group_partitions
     ON group_partitions.subscription_uid = $1 AND group_partitions.partition = asked.partition,

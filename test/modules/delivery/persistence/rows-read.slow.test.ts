@@ -213,6 +213,10 @@ const LOADS: readonly Case[] = [
   ],
   ['records', (source) => checkpoints(source).records(AT, few(FIRST.dead, nameAt))],
   [
+    'records up to a size',
+    (source) => checkpoints(source).records(AT, few(FIRST.dead, nameAt), 1e6),
+  ],
+  [
     "a member's progress",
     (source) => new MemberStore(source).progress({ uid: UID, topic: AT.topic }, [0]),
     // It lists the first row of each key that waits outside memory, up to a limit.
