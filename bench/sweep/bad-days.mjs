@@ -108,7 +108,7 @@ async function backlog(site, count) {
   const ONE = 'Node: list by key';
   await time(ONE, () => queue.list({ state: 'waiting', key: 'key-0' }), FIRST);
   await time('CLI: cancel by key', () => site.cli(`jobs cancel ${id} key-0`), ONE);
-  const purge = async (queue, state) => (await queue.purge({ states: [state] })).count;
+  const purge = async (handle, state) => (await handle.purge({ states: [state] })).count;
   expectCount(await time('purge waiting', () => purge(queue, 'waiting'), FIRST), count - 1);
   const delayed = await site.queue();
   await site.add(delayed, count, () => ({ delaySeconds: 3_600 }));
