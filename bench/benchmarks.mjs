@@ -3,7 +3,7 @@
  * beside Node. `smallest.mjs` runs them all.
  */
 export const benchmarks = {
-  jobs: ['jobs/run.mjs', 'backlog handle-result --rounds 1 --scale 0.01', 'redis-server'],
+  jobs: ['jobs/run.mjs', 'backlog handle-result layers --rounds 1 --scale 0.01', 'redis-server'],
   python: ['python/run.mjs', '--rounds 1 --scale 0.02', 'redis-server python3'],
   nest: ['nest/run.mjs', '1 no.keys'],
   'batch-handlers': ['batch-handlers/run.mjs', 'kafkajs.*300.*5|queue --scale 0.05'],
