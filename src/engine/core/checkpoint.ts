@@ -491,7 +491,7 @@ export interface CheckpointStore {
   /**
    * The Kafka records that these rows store, in the order of `names`. An entry is undefined if no
    * record is stored for it.
-   * @param maxBytes the result may end with the record whose value reaches this sum
+   * @param maxBytes the result may end with the record whose size reaches this sum
    */
   records(
     partition: PartitionName,

@@ -122,7 +122,7 @@ type RowName = PendingName & { readonly partition: number };
 /**
  * Reads the Kafka records that these pending records store, in the order of `names`. An entry is
  * undefined if the row is missing or stores no record.
- * @param maxBytes the result ends with the record whose value reaches this sum
+ * @param maxBytes the result ends with the record whose size reaches this sum
  */
 export async function keptRecords(
   manager: EntityManager,
@@ -132,7 +132,8 @@ export async function keptRecords(
   // `octet_length` reads only a value's header, so the rows beyond the limit cost little.
   const rows = await manager.query<RecordColumns[]>(
     `SELECT ${RECORD_COLUMNS} FROM (
-       SELECT ${RECORD_COLUMNS}, n.ordinal, sum(octet_length(e.record_value))
+       SELECT ${RECORD_COLUMNS}, n.ordinal, sum(coalesce(octet_length(e.record_value), 0)
+           + coalesce(octet_length(e.record_key), 0) + octet_length(e.record_headers::text))
          OVER (ORDER BY n.ordinal ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS bytes_before
        FROM unnest($1::int[], $2::uuid[], $3::text[], $4::bigint[]) WITH ORDINALITY
            AS n (partition, subscription_uid, topic_id, "offset", ordinal)

@@ -73,6 +73,18 @@ export function describeChanges(app: () => SchedulerApp): void {
       expect([await removing, await app().list(topic)]).toEqual([20, []]);
     });
 
+    it('keep tenants apart, also if a slash makes their names look alike', async () => {
+      const events = ['a', 'b'].map((id) => eventOf(id, { tenant: 'acme/eu' }));
+      await app().scheduleBatch(topic, FAR, events);
+      const own = cancel('a', { tenant: 'acme/eu' });
+      const foreign = cancel('b', { topic: `${topic}/acme`, tenant: 'eu' });
+      expect(await Promise.all([own, foreign].map(verdictOf))).toEqual([
+        'done',
+        expect.stringContaining('NOT_FOUND'),
+      ]);
+      expect((await app().list(topic)).map(({ id }) => id)).toEqual(['b']);
+    });
+
     it('fail alone, and see an earlier change of the same event', async () => {
       const twins = ['/one', '/two'].map((source) => eventOf('twin', { source }));
       const others = ['a', 'b', 'c'].map((id) => eventOf(id));

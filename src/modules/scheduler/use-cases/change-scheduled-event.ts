@@ -16,7 +16,6 @@ import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import {
-  dueListOf,
   requireChangeable,
   theOnly,
   type ScheduledEvent,
@@ -109,7 +108,8 @@ export class ChangeScheduledEvent {
   }
 
   private async apply(wish: Wish): Promise<ScheduledEvent> {
-    let outcome = await this.together(dueListOf(wish.name.topic, wish.name.tenant), wish);
+    // Not by `dueListOf`: a caller's topic is unchecked, and with a slash it could name another's list.
+    let outcome = await this.together(JSON.stringify([wish.name.topic, wish.name.tenant]), wish);
     while (outcome === undefined) [outcome] = await this.commit([wish]);
     if ('error' in outcome) throw outcome.error;
     return outcome.event;

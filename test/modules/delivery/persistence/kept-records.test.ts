@@ -42,13 +42,15 @@ it('reads the records of concurrent retries in shared queries, and gives each it
 it('ends a read with the record that reaches its bytes, and counts none for a missing row', async () => {
   const store = new PostgresCheckpointStore(schema.dataSource);
   const [uid, [partition]] = [randomUUID(), freshPartitions(1)];
-  const writes = [1, 2, 3, 4].map((offset) => retry(uid, offset, { record: record(100) }));
+  const writes = [1, 2, 3, 4].map((offset) => retry(uid, offset, { record: record(1_000) }));
   const { ownerEpoch } = await acquireOne(store, partition!);
   await store.write([checkpoint(partition!, ownerEpoch, { writes })]);
   const names = [{ ...writes[0]!, offset: 9 }, ...writes];
 
-  const kept = record(100);
+  const kept = record(1_000);
   expect(await store.records(partition!, names, 1)).toEqual([undefined, kept]);
-  expect(await store.records(partition!, names, 200)).toEqual([undefined, kept, kept]);
-  expect(await store.records(partition!, names, 201)).toEqual([undefined, kept, kept, kept]);
+  expect(await store.records(partition!, names, 2_000)).toEqual([undefined, kept, kept]);
+  expect(await store.records(partition!, names, 3_000)).toEqual([undefined, kept, kept, kept]);
+  // The key and the headers count too.
+  expect(await store.records(partition!, names, 1_010)).toEqual([undefined, kept]);
 });
