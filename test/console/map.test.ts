@@ -131,7 +131,8 @@ describe('a system of 50 topics', () => {
 });
 
 describe('40 topics with a long prefix, and eight services', () => {
-  const PREFIX = 'com.acme.prod.eu-west-1.';
+  /** The console's tests share one Kafka, so no other file may use these topics. */
+  const PREFIX = 'com.acme.prod.eu-west-2.';
   const areas = ['checkout', 'billing', 'shipping', 'stock', 'search', 'mail', 'fraud', 'returns'];
   const steps = ['placed', 'checked', 'approved', 'changed', 'cancelled'];
   const topics = areas.flatMap((area) => steps.map((step) => `${PREFIX}${area}.order-${step}.v1`));
