@@ -5,6 +5,7 @@ import { KindStore } from '#kits/subscriptions/persistence/kind.store.js';
 import type { Page } from '#lib/collections/paging.js';
 import type { JobView } from '#modules/queues/domain/job-view.js';
 import { PartitionWalk } from '#modules/queues/leasing/runtime/partition-walk.js';
+import { EventData } from '#model/events/event-data.js';
 import { ListingStore } from '#modules/queues/persistence/listing.store.js';
 import { eventually } from '../../support/eventually.js';
 import { expire } from '../../support/expire.js';
@@ -145,23 +146,25 @@ describe("the list of a queue's jobs", () => {
     );
   });
 
-  it('loads few dead letters at once, however many partitions have some', async () => {
+  it('loads few large dead letters at once, however many partitions have some', async () => {
     const queue = await create({}, 8);
-    await Promise.all(names('m', 40).map((id) => app.publish(queue, [id], { partitionkey: id })));
+    const data = EventData.json('x'.repeat(200_000));
+    for (const id of names('m', 40)) await app.publish(queue, [id], { partitionkey: id, data });
     await app.settle(queue, 'reject', await app.receive(queue, 40));
-    let [loading, most] = [0, 0];
+    let reading = 0;
+    const most = { reads: 0, records: 0 };
     const records = Reflect.get(ListingStore.prototype, 'records');
-    jest.spyOn(ListingStore.prototype, 'records').mockImplementation(function (
+    jest.spyOn(ListingStore.prototype, 'records').mockImplementation(async function (
       this: ListingStore,
-      uid,
-      partition,
-      known,
+      ...query
     ) {
-      most = Math.max(most, (loading += known.length));
-      return records.call(this, uid, partition, known).finally(() => (loading -= known.length));
+      most.reads = Math.max(most.reads, (reading += 1));
+      const found = await records.apply(this, query).finally(() => (reading -= 1));
+      most.records = Math.max(most.records, found.length);
+      return found;
     });
     expect(await all(queue, 'state=dead')).toHaveLength(40);
-    expect(most).toBe(2);
+    expect(most).toEqual({ reads: 1, records: 2 });
   });
 
   it('has the messages of an overflow, and passes them to reach the finished ones', async () => {
