@@ -28,7 +28,9 @@ async function enterByTabs(target: Locator): Promise<void> {
 describe('frame', () => {
   it('works by keyboard alone', async () => {
     // "New topic" first asks whether the name is taken.
-    const page = await harness.open('/nowhere', { allowErrors: /404 .*\/v1\/topics\/keyboard-\w+$/ });
+    const page = await harness.open('/nowhere', {
+      allowErrors: /404 .*\/v1\/topics\/keyboard-\w+$/,
+    });
     const link = (name: string) => page.getByRole('link', { name, exact: true });
     const button = (name: string) => page.getByRole('button', { name, exact: true });
     await enterByTabs(link('Skip to the content'));

@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 11d4d3c45f7cb1ed8dc13a10fb77f3374c181cd92ceeafcd1f6a2f07aff3e1a9
+ * Source: 21bd4a56b65ad5638f28cc901fad26ad79c7619c13103b7b397db090caf75ded
  */
 export interface paths {
     "/livez": {
@@ -1358,7 +1358,7 @@ export interface paths {
         put?: never;
         /**
          * Rotate an endpoint's secret
-         * @description Generates a new secret. The former ones also sign until they expire.
+         * @description Adds a new secret. The former ones also sign until they expire. With `secret`, a repeat changes nothing.
          */
         post: operations["PortalActionsController_rotate"];
         delete?: never;
@@ -4017,17 +4017,6 @@ export interface components {
             eventTypes?: string[] | null;
             url?: string;
         };
-        RotateEndpointSecretBody: {
-            /**
-             * @description The longest time for which former secrets still sign.
-             * @default 86400
-             */
-            previousExpiresInSeconds?: number;
-        };
-        RetrySinceBody: {
-            /** Format: date-time */
-            since: string;
-        };
         RotateSecretBody: {
             /**
              * @description Default: a generated secret.
@@ -4039,6 +4028,10 @@ export interface components {
              * @default 86400
              */
             previousExpiresInSeconds?: number;
+        };
+        RetrySinceBody: {
+            /** Format: date-time */
+            since: string;
         };
         DeleteLettersBody: {
             /** @description Change nothing. Return what would happen, and a `confirmation`. */
@@ -12855,7 +12848,7 @@ export interface operations {
                  *       "previousExpiresInSeconds": 3600
                  *     }
                  */
-                "application/json": components["schemas"]["RotateEndpointSecretBody"];
+                "application/json": components["schemas"]["RotateSecretBody"];
             };
         };
         responses: {
