@@ -5,22 +5,22 @@
  */
 import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
 
-const allLanes = (floors: string): string => `(
+const allLanes = (floors: string, lanes: string): string => `(
   SELECT subscription_uid, topic, partition, filter_revision, seek, from_offset, reason,
-    settled_until, unsettled, overflow, overflow_from FROM lanes
+    settled_until, unsettled, overflow, overflow_from FROM ${lanes} AS own
   UNION ALL
   SELECT subscription_uid, topic, partition, (filter_revisions -> partition::text)::int, 0::bigint,
     NULL::bigint, NULL::text, NULL::bigint, NULL::bigint[], NULL::text, NULL::bigint
   FROM covered_lanes c JOIN ${floors} f USING (topic)
   WHERE filter_revisions ? partition::text AND NOT EXISTS (
-    SELECT FROM lanes WHERE subscription_uid = c.subscription_uid
+    SELECT FROM ${lanes} AS own WHERE subscription_uid = c.subscription_uid
       AND topic = c.topic AND partition = f.partition OFFSET 0))`;
 
 /**
  * A relation with the rows of `lanes`, plus an equivalent row for each lane that is only listed in
  * `covered_lanes` because it is at the floor.
  */
-export const ALL_LANES = allLanes('partition_floors');
+export const ALL_LANES = allLanes('partition_floors', 'lanes');
 
 /**
  * A relation with a row for each lane that has a stored position. It has the columns of
@@ -35,20 +35,21 @@ export const ALL_LANES = allLanes('partition_floors');
  * subscription's start. The floor does not apply to it, because the owner may have advanced the
  * floor without knowing the subscription.
  * @param floors SQL for the rows of `partition_floors` to use
+ * @param lanes the same for `lanes`
  */
-export const lanePositions = (floors: string): string => `(
+export const lanePositions = (floors: string, lanes: string): string => `(
   SELECT l.*, f.topic_id, f.leader_epoch, passed, lowest, s."offset" AS sought,
     coalesce(s."offset", lowest) AS position,
     CASE WHEN s."offset" IS NOT NULL THEN 'seek'
       WHEN l.from_offset IS NOT NULL OR lowest < passed THEN coalesce(l.reason, 'full') END AS behind
-  FROM ${allLanes(floors)} l JOIN ${floors} f USING (topic, partition)
+  FROM ${allLanes(floors, lanes)} l JOIN ${floors} f USING (topic, partition)
     LEFT JOIN seeks s USING (subscription_uid, topic, partition, topic_id),
     LATERAL (SELECT coalesce(l.from_offset, f.floor) AS passed) AS own,
     LATERAL (SELECT least(passed, l.overflow_from) AS lowest) AS with_overflow
   WHERE f.floor IS NOT NULL)`;
 
 /** `lanePositions` in all partitions. */
-export const LANE_POSITIONS = lanePositions('partition_floors');
+export const LANE_POSITIONS = lanePositions('partition_floors', 'lanes');
 
 /**
  * A condition on the rows of `WITH_POSITIONS`: the event of the pending record `e` will not be read

@@ -14,7 +14,7 @@ import { lanePositions } from './lane-positions.js';
 import { HAS_MEMBER } from './lane-tables.js';
 import { unpackOffsets } from './packed-offsets.js';
 import { ROWS_OF_KEY } from './pending-records.js';
-import { filter, FOLLOW_INDEXES } from './plans.js';
+import { filter, FOLLOW_INDEXES, lanesAt } from './plans.js';
 
 /** With more keys than this in `deferred` rows, a progress ends at the first such row. */
 export const MOST_DELAYED_KEYS = 5_000;
@@ -65,8 +65,8 @@ const PROGRESS = `
     found.rows, found.leased, found.is_troubled OR EXISTS (SELECT FROM pending_records
       WHERE subscription_uid = $1 AND topic = $2 AND partition = asked.partition
         AND state = 'requested' AND NOT taken) AS "isTroubled"
-  FROM unnest($3::int[]) AS asked (partition)
-  LEFT JOIN LATERAL (SELECT * FROM ${lanePositions(ASKED_FLOOR)} l
+  FROM (SELECT $1::uuid AS subscription_uid, unnest($3::int[]) AS partition) AS asked
+  LEFT JOIN LATERAL (SELECT * FROM ${lanePositions(ASKED_FLOOR, lanesAt('asked'))} l
     WHERE subscription_uid = $1 AND partition = asked.partition OFFSET 0) AS l ON l.topic = $2
   LEFT JOIN group_partitions
     ON group_partitions.subscription_uid = $1 AND group_partitions.partition = asked.partition,
