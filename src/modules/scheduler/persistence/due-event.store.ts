@@ -77,8 +77,8 @@ const MARK = `
 
 /**
  * Published events count too: they would keep their ids from the next owner of the tenant's id.
- * It locks in the order that cancellations use. What they remove meanwhile counts, because an empty
- * result means that none is left.
+ * It locks rows in the same order as cancellations do. The result includes rows that a cancellation
+ * removes meanwhile, because an empty result means that none is left.
  */
 const FORGET_OF_TENANT = `
   WITH chosen AS (

@@ -182,8 +182,8 @@ export function GroupActions({ id, muted, owner, topics, deadLetters }: GroupDet
           onClose={() => setPausing(undefined)}
         >
           <p>
-            The service gets no jobs from its queues until you resume it. Partitions that it reads
-            from Kafka go on.
+            Within a second, the service stops getting the events of these queues. They wait until
+            you resume it.
           </p>
         </ConfirmRequest>
       )}
