@@ -97,6 +97,16 @@ const sendAndHandle = (queue, options, send, worker) =>
 const loads = {
   publish: (queue, options) => timed(options, () => callFor(options, queue.add)),
 
+  /** The same behind a backlog, of which a worker takes a job every 100 ms. */
+  async publishBehind(queue, options) {
+    const stop = new AbortController();
+    await times(SPARE_JOBS, () => queue.add(newJob()));
+    const working = queue.work(() => pause(100), { concurrency: 1, signal: stop.signal });
+    const adding = pause(options.seconds * 500).then(() => loads.publish(queue, options));
+    const [figures] = await Promise.all([adding.finally(() => stop.abort()), working]);
+    return figures;
+  },
+
   /** Each job is published when the last one is confirmed and its handler has run. */
   pingPong(queue, options) {
     let handled;

@@ -131,6 +131,7 @@ const handleScenarios = {
     rows: [cost('100 jobs a second: CPU for each', 'cpu', 'ms', { bullmq: 1.54 })],
   }),
   'handle-add': adding('await add(), in turn', 0.5, 'publish', inTurn, WITH_FLOOR),
+  'handle-busy': keepingJobs('the same beside a busy worker', [0.5, 0.5], 'publishBehind', inTurn),
   'handle-fan-out': keepingJobs('one event for five queues', [2.8, 2.3], 'fanOut', (scale) => ({
     ...atOnce(scale),
     queues: 5,

@@ -56,12 +56,13 @@ export class KnownSubscription {
   }
 
   /**
-   * Whether the subscription needs new events without delay. If no subscription of a topic does,
-   * the partitions' shared readers may read less often, which saves fetches from Kafka.
+   * Whether the subscription needs a partition's new events without delay. If none does, the
+   * partition's shared reader may read less often, which saves fetches from Kafka.
    */
-  get awaitsEvents(): boolean {
+  awaitsEvents(partition: number): boolean {
     // Debounce ends a burst only after reading to the log's end, so it must know the current end.
-    return !this.kind.isPulled || this.isAsked || flowSettingsOf(this.state).debounce != null;
+    if (!this.kind.isPulled || flowSettingsOf(this.state).debounce != null) return true;
+    return this.isAsked && this.awake?.hasBacklogIn(partition) === false;
   }
 
   get topics(): readonly string[] {

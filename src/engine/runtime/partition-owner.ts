@@ -112,7 +112,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   recentEvents: RecentEvents | undefined;
   readonly lanes: PartitionLanes;
   readonly behind: CatchUpReader;
-  readonly pace = new LivePace(() => this.services.subscribers.awaitsEvents);
+  readonly pace = new LivePace(() => this.services.subscribers.awaitsEvents(this.name.partition));
   private readonly live: PartitionLoop;
   private readonly window: ReadWindow;
   private readonly decoding: LiveDecoding;

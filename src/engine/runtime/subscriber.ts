@@ -348,6 +348,11 @@ export abstract class Subscriber {
     return this.halted;
   }
 
+  /** Whether new events of a partition would only join a long line. See `LivePace`. */
+  hasBacklogIn(_partition: number): boolean {
+    return false;
+  }
+
   /**
    * Whether this subscriber reports every change of a waiting delivery to its lane's owner. Only
    * then may checkpoints skip a lane whose deliveries are all waiting.

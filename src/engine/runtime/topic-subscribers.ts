@@ -97,12 +97,9 @@ export class TopicSubscribers {
     return this.members.size;
   }
 
-  /**
-   * Whether any subscription needs new events at once. If none does, the topic's shared readers may
-   * read less often. This may iterate over all of them.
-   */
-  get awaitsEvents(): boolean {
-    for (const known of this) if (known.awaitsEvents) return true;
+  /** Whether any subscription needs a partition's new events at once. This may visit all of them. */
+  awaitsEvents(partition: number): boolean {
+    for (const known of this) if (known.awaitsEvents(partition)) return true;
     return false;
   }
 

@@ -110,10 +110,21 @@ export class LeasingLane extends Lane {
     const { readyCount, order, options } = this;
     const isEnough =
       readyCount >= Math.max(options.limits.catchUpReady, count) || order.readyBytes > bytes;
-    const readsFar =
-      this.contents.hasTenants || this.overflow.hasLevels || this.rules.readsAhead === 'records';
     // The resend of a range keeps enough jobs ready, so the backlog must get a turn after each part.
-    return isEnough && !readsFar && !order.endsWithResend;
+    return isEnough && !this.readsFar && !order.endsWithResend;
+  }
+
+  /** Whether a later job may go before earlier ones, or merge with one. */
+  private get readsFar(): boolean {
+    const { contents, overflow, rules } = this;
+    return contents.hasTenants || overflow.hasLevels || rules.readsAhead === 'records';
+  }
+
+  /** Whether a new job would only join a long line, so that the lane need not see it at once. */
+  hasBacklog(liveOffset: number): boolean {
+    const { position, readyCount, options } = this;
+    if (position.followsLive || readyCount === 0 || this.readsFar) return false;
+    return readyCount + liveOffset - position.nextOffset >= options.limits.catchUpReady;
   }
 
   get readyCount(): number {

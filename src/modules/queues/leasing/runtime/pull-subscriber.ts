@@ -158,6 +158,12 @@ export class PullSubscriber extends Subscriber {
     return !this.mayRead;
   }
 
+  override hasBacklogIn(partition: number): boolean {
+    const leases = this.awake.get(partition);
+    if (leases === undefined || this.hasPriorities || this.groups.isOn) return false;
+    return leases.lane.hasBacklog(leases.owned.owner.liveOffset);
+  }
+
   override get keepsLanesAwake(): boolean {
     const { decoding } = this.topics.get(this.state.topic)!;
     return this.all.isInUse || this.delayed.isRecalling || decoding.isWaiting;
@@ -267,7 +273,12 @@ export class PullSubscriber extends Subscriber {
   isReading(partitions?: PartitionEpochs): boolean {
     if (!this.isComplete || this.delayed.isRecalling || this.cap?.isCounting) return true;
     const reads = (leases: LaneLeases): boolean => isAmong(leases, partitions) && leases.catchesUp;
-    return this.all.missesEvents || [...this.awake.values()].some(reads);
+    return this.missed.length > 0 || [...this.awake.values()].some(reads);
+  }
+
+  /** The partitions whose paused reader may hide a job that a worker could get. */
+  private get missed(): number[] {
+    return this.all.paused.filter((partition) => !this.hasBacklogIn(partition));
   }
 
   override firstDue(event: DeliverableEvent): number | AttemptFault | null {
@@ -536,7 +547,10 @@ export class PullSubscriber extends Subscriber {
     const serve = this.policy.hasGroup ? 'serveAny' : 'serve';
     this.polls[serve]((demand) => this.chooser.take(demand, now, mono));
     this.watchers[serve]((partitions) => this.chooser.canTake(now, mono, partitions) || undefined);
-    if (this.mayRead) this.delayed.recall(now);
+    if (this.mayRead) {
+      this.delayed.recall(now);
+      for (const partition of this.missed) this.all.resume(partition);
+    }
     this.duplicates.mergeNoted(mono);
     this.planWake(now, mono);
     return this.chooser.taken > taken;

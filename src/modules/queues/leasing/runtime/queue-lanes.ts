@@ -49,12 +49,11 @@ export class QueueLanes {
     return sleepers;
   }
 
-  /**
-   * Whether a partition's shared reader has paused, and has not reached the log's end since. The
-   * log may then have jobs that no lane has seen, so a request should wait before it returns empty.
-   */
-  get missesEvents(): boolean {
-    return [...this.owners().values()].some(({ pace }) => pace.isAway);
+  /** The partitions whose shared reader has paused, and has not reached the log's end since. */
+  get paused(): number[] {
+    const paused: number[] = [];
+    for (const [partition, { pace }] of this.owners()) if (pace.isAway) paused.push(partition);
+    return paused;
   }
 
   /** Whether a call of `keepAwake` is running, so that no idle lane may be dropped from memory. */

@@ -159,6 +159,7 @@ export class ReadDemand {
     this.readFor(0);
     const end = await this.topicEnd.find(CATCH_UP_MS);
     if (end === undefined) return;
+    for (const partition of this.lanes.paused) this.lanes.resume(partition);
     const lags = ({ owner: { name, topicId }, unreadFrom }: Sleeper): boolean =>
       topicId === end.topicId && unreadFrom < (end.offsets.get(name.partition) ?? 0);
     const isReading = (): boolean =>

@@ -45,8 +45,8 @@ describe('the live reader of a queue whose events come one by one', () => {
     return took.mock.calls.length - before;
   }
 
-  function receive(): Promise<unknown> {
-    const demand = { maxEvents: 100, maxBytes: 100_000, waitMs: 0, leaseMs: 600_000 };
+  function receive(maxEvents = 100): Promise<unknown> {
+    const demand = { maxEvents, maxBytes: 100_000, waitMs: 0, leaseMs: 600_000 };
     return simulation.owner.subscriber.receive(demand);
   }
 
@@ -84,6 +84,31 @@ describe('the live reader of a queue whose events come one by one', () => {
   it('does not pause while a worker asks', async () => {
     await start();
     await receive();
+    expect(await readsOf(EVENTS)).toBe(EVENTS);
+  });
+
+  /** A worker has asked, and so many jobs have come since that the lane has left the live reader. */
+  async function fallBehind(options?: Partial<RunOptions>): Promise<void> {
+    await start(options);
+    await receive();
+    await readsOf(EVENTS);
+    await readsOf(1, () => {
+      for (const lane of simulation.owner.subscriber.lanes) lane.goBehind('full');
+    });
+    simulation.now += PACE_MS + 1;
+  }
+
+  it('pauses beside a busy worker, and reads on when the backlog is gone', async () => {
+    await fallBehind();
+    jest.spyOn(LaneReading.prototype, 'hasRoomToCatchUp', 'get').mockReturnValue(true);
+    expect(await readsOf(EVENTS)).toBe(BUSY_SLICES);
+    await readsOf(2 * EVENTS, () => receive(1));
+    expect(simulation.owner.subscriber.busy).toBe(2 * EVENTS);
+    expect(await readsOf(2)).toBe(2);
+  });
+
+  it('does not pause behind a backlog that an urgent job may overtake', async () => {
+    await fallBehind({ priorities: true });
     expect(await readsOf(EVENTS)).toBe(EVENTS);
   });
 
