@@ -69,6 +69,8 @@ export interface BehindLane {
  * tenant's lane sees only that tenant's events (docs/design/engine.md#lanes-that-are-behind).
  */
 export class CatchUpReader implements LoopOwner {
+  /** When it last read a slice, in monotonic milliseconds. */
+  lastReadAt = -Infinity;
   /** The lanes that want events. The first one has waited longest. */
   private readonly reading = new Set<BehindLane>();
   /** The lanes that have reached the live reader's offset and wait for a new event, by tenant. */
@@ -192,7 +194,7 @@ export class CatchUpReader implements LoopOwner {
     if (records.length >= BULK_RECORDS) await this.owner.services.bulk.turn();
     const { liveOffset, recentEvents, services } = this.owner;
     const until = Math.min(nextOffset, liveOffset);
-    const now = services.clock.monotonicMs();
+    const now = (this.lastReadAt = services.clock.monotonicMs());
     const events = records
       .filter(({ offset }) => offset < until)
       .map((record) => recentEvents?.of(record, now) ?? ReadEvent.of(record));

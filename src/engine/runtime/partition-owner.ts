@@ -32,7 +32,7 @@ import { CatchUpReader } from './catch-up-reader.js';
 import type { KnownSubscription } from './known-subscriptions.js';
 import type { LaneOwner, LaneServices } from './lane-owner.js';
 import { LiveDecoding } from './live-decoding.js';
-import { LivePace } from './live-pace.js';
+import { LivePace, PACE_MS } from './live-pace.js';
 import type { OwnedLane } from './owned-lane.js';
 import { PartitionLanes } from './partition-lanes.js';
 import type { Decoder } from './ports.js';
@@ -112,7 +112,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   recentEvents: RecentEvents | undefined;
   readonly lanes: PartitionLanes;
   readonly behind: CatchUpReader;
-  readonly pace = new LivePace(() => this.services.subscribers.awaitsEvents(this.name.partition));
+  readonly pace = new LivePace(() => this.mustFollowTail);
   private readonly live: PartitionLoop;
   private readonly window: ReadWindow;
   private readonly decoding: LiveDecoding;
@@ -523,6 +523,13 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   /** Requests a checkpoint. */
   changed(): void {
     if (!this.dropped) this.services.onChange(this);
+  }
+
+  private get mustFollowTail(): boolean {
+    const { subscribers, clock } = this.services;
+    // A pause empties the partition's cache, so a quick drain would fetch each record many times.
+    const drains = clock.monotonicMs() - this.behind.lastReadAt < PACE_MS;
+    return drains || subscribers.awaitsEvents(this.name.partition);
   }
 
   /** Whether all of the topic's subscriptions are queues whose members read this partition. */

@@ -122,8 +122,9 @@ export class LeasingLane extends Lane {
 
   /** Whether a new job would only join a long line, so that the lane need not see it at once. */
   hasBacklog(liveOffset: number): boolean {
-    const { position, readyCount, options } = this;
-    if (position.followsLive || readyCount === 0 || this.readsFar) return false;
+    const { position, readyCount, order, options } = this;
+    if (position.followsLive || readyCount === 0 || this.readsFar || order.endsWithResend)
+      return false;
     return readyCount + liveOffset - position.nextOffset >= options.limits.catchUpReady;
   }
 

@@ -88,18 +88,19 @@ describe('the live reader of a queue whose events come one by one', () => {
   });
 
   /** A worker has asked, and so many jobs have come since that the lane has left the live reader. */
-  async function fallBehind(options?: Partial<RunOptions>): Promise<void> {
+  async function fallBehind(agoMs: number, options?: Partial<RunOptions>): Promise<void> {
     await start(options);
     await receive();
     await readsOf(EVENTS);
+    simulation.now += PACE_MS + 1;
     await readsOf(1, () => {
       for (const lane of simulation.owner.subscriber.lanes) lane.goBehind('full');
     });
-    simulation.now += PACE_MS + 1;
+    simulation.now += agoMs;
   }
 
   it('pauses beside a busy worker, and reads on when the backlog is gone', async () => {
-    await fallBehind();
+    await fallBehind(PACE_MS + 1);
     jest.spyOn(LaneReading.prototype, 'hasRoomToCatchUp', 'get').mockReturnValue(true);
     expect(await readsOf(EVENTS)).toBe(BUSY_SLICES);
     await readsOf(2 * EVENTS, () => receive(1));
@@ -107,8 +108,13 @@ describe('the live reader of a queue whose events come one by one', () => {
     expect(await readsOf(2)).toBe(2);
   });
 
+  it('does not pause while the lane reads its backlog', async () => {
+    await fallBehind(0);
+    expect(await readsOf(EVENTS)).toBe(EVENTS);
+  });
+
   it('does not pause behind a backlog that an urgent job may overtake', async () => {
-    await fallBehind({ priorities: true });
+    await fallBehind(PACE_MS + 1, { priorities: true });
     expect(await readsOf(EVENTS)).toBe(EVENTS);
   });
 
