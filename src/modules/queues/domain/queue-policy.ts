@@ -144,7 +144,7 @@ export function checkedSnooze(
   const left = secondsLeft(ageMs, retentionSeconds && retentionSeconds * SNOOZE_SHARE);
   const most = Math.min(longestDelayWithin(left), queueLimits.delaySeconds.maximum);
   if (left > 0 && seconds <= most) return snooze;
-  const reason = `The job was snoozed for ${seconds} s, but could wait for only ${most} s. A snooze must end within 7 days, and before the topic's retention removes the event.`;
+  const reason = `The job was snoozed for ${seconds} s, but could wait for only ${most} s. A snooze must end within 7 days, and leave a day of the event's retention, or half of the rest if that is less.`;
   return { verb: 'reject', ownCode: DELAY_INVALID, reason, progress: snooze.progress };
 }
 

@@ -68,7 +68,7 @@ export class MillraceServer extends ServerKafka {
       );
   }
 
-  /** For a health check: whether the topics come from their queues. It makes no request. */
+  /** For a health check: whether Millrace serves each topic. It makes no request. */
   millraceStatus(): MillraceStatus {
     return this.#control?.status() ?? { ok: true, topics: [], withoutQueue: [] };
   }

@@ -101,8 +101,8 @@ describe('the live reader of a queue whose events come one by one', () => {
 
   it('pauses beside a busy worker, and reads on when the backlog is gone', async () => {
     await fallBehind(PACE_MS + 1);
-    jest.spyOn(LaneReading.prototype, 'hasRoomToCatchUp', 'get').mockReturnValue(true);
     expect(await readsOf(EVENTS)).toBe(BUSY_SLICES);
+    jest.spyOn(LaneReading.prototype, 'hasRoomToCatchUp', 'get').mockReturnValue(true);
     await readsOf(2 * EVENTS, () => receive(1));
     expect(simulation.owner.subscriber.busy).toBe(2 * EVENTS);
     expect(await readsOf(2)).toBe(2);
