@@ -1,10 +1,8 @@
 /** The login that Millrace generates for its embedded broker. */
-import type { ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { keepSecret, readIfThere } from '#lib/config/key-files.js';
 import { StartRefused } from '#lib/config/start-refused.js';
-import type { PlatformLog } from './supervised-process.js';
 
 /** With SCRAM, a program that has taken the broker's port does not learn the password. */
 export interface BrokerLogin {
@@ -52,13 +50,3 @@ export const loginArguments = (dataDir: string, usersFile?: string): readonly st
   `--sasl-users=${join(dataDir, FILE)}`,
   ...(usersFile === undefined ? [] : [`--sasl-more-users=${usersFile}`]),
 ];
-
-/** Says why the broker closes a client's connections, which the client cannot know. */
-export function logMissingLogin(broker: ChildProcess, log: PlatformLog): void {
-  broker.on('message', (message) => {
-    if (typeof message === 'object' && 'missingLogin' in message)
-      log.warn(
-        'The embedded broker has refused a Kafka client that did not log in. "millrace kafka-login" prints the login.',
-      );
-  });
-}

@@ -7,18 +7,12 @@ import type { ExternalListener } from '#lib/config/kafka.config.js';
 import { StartRefused } from '#lib/config/start-refused.js';
 import { isJsonObject } from '#lib/json/json-object.js';
 import { HAS_SMALL_MEMORY } from '#lib/quota/small-memory.js';
-import {
-  keepBrokerLogin,
-  loginArguments,
-  logMissingLogin,
-  type BrokerLogin,
-} from './broker-login.js';
+import { keepBrokerLogin, loginArguments, type BrokerLogin } from './broker-login.js';
 import {
   checkListener,
   checkUsersFile,
   listenerArguments,
   listenerWarning,
-  logListenerFailures,
 } from './external-listener.js';
 import { listenBriefly } from './free-port.js';
 import { portFault } from './listening.js';
@@ -195,11 +189,19 @@ const removePid = (options: BrokerOptions, log: PlatformLog): Promise<void> =>
     log.warn(`Cannot remove ${pidFile(options)}: ${String(error)}`);
   });
 
-/** Logs what the broker rejects or forgets at its limits, because few people read its own log. */
-function logLimits(broker: ChildProcess, log: PlatformLog): void {
+/** Logs the broker's reports, because few people read its own log. */
+function logReports(broker: ChildProcess, log: PlatformLog): void {
   broker.on('message', (message) => {
-    if (typeof message === 'object' && 'limit' in message)
-      log.warn(`The embedded broker: ${String(message.limit)}`);
+    if (typeof message !== 'object') return;
+    if ('listenerFailure' in message)
+      log.error(`The embedded broker: ${String(message.listenerFailure)}`);
+    // What it rejects or forgets at its limits.
+    if ('limit' in message) log.warn(`The embedded broker: ${String(message.limit)}`);
+    // The client cannot know why the broker closes its connections.
+    if ('missingLogin' in message)
+      log.warn(
+        'The embedded broker has refused a Kafka client that did not log in. "millrace kafka-login" prints the login.',
+      );
   });
 }
 
@@ -211,9 +213,7 @@ async function startBroker(
   if (port !== 0) await checkPort(port, hostOf(options));
   await using output = await openLogFile(brokerLog(options));
   const child = spawnBroker(options, port, output.fd);
-  logListenerFailures(child, log);
-  logLimits(child, log);
-  logMissingLogin(child, log);
+  logReports(child, log);
   options.onSpawned?.();
   return { child, port: await portOf(child, options, log) };
 }

@@ -2,14 +2,12 @@
  * The embedded broker's second listener, for Kafka clients in other containers
  * (docs/design/start.md).
  */
-import type { ChildProcess } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import type { ExternalListener } from '#lib/config/kafka.config.js';
 import { SettingInvalid } from '#lib/config/start-refused.js';
 import { messageOf } from '#lib/errors/message-of.js';
 import { listenBriefly } from './free-port.js';
 import { portFault } from './listening.js';
-import type { PlatformLog } from './supervised-process.js';
 
 const addressOf = ({ host, port }: ExternalListener): string =>
   `${host.includes(':') ? `[${host}]` : host}:${port}`;
@@ -43,14 +41,6 @@ export const listenerArguments = (
   `--external-users=${listener.usersFile}`,
   ...(isRestart ? ['--external-retry'] : []),
 ];
-
-/** Logs the listener's faults, which would otherwise be only in the broker's own log. */
-export function logListenerFailures(broker: ChildProcess, log: PlatformLog): void {
-  broker.on('message', (message) => {
-    if (typeof message === 'object' && 'listenerFailure' in message)
-      log.error(`The embedded broker: ${String(message.listenerFailure)}`);
-  });
-}
 
 /** What the log says at each start. */
 export const listenerWarning = (listener: ExternalListener): string =>

@@ -1,14 +1,14 @@
 import { isUint8Array } from 'node:util/types';
+import { NamedError } from './named-error.js';
 import { MECHANISMS } from './security/mechanism.js';
 import type { TlsSettings } from './security/tls.js';
 import type { BrokerSettings } from './settings.js';
 import type { FsyncMode } from './storage/log-types.js';
+import { MAX_INT } from './topics/config-definitions.js';
 import { MAX_PARTITIONS } from './topics/topic-partitions.js';
 
 /** An option of a broker does not exist, or has an invalid value. */
-export class InvalidSetting extends Error {
-  override readonly name = 'InvalidSetting';
-
+export class InvalidSetting extends NamedError {
   /** @param setting its path, such as `groups.maxBytes` */
   constructor(
     readonly setting: string,
@@ -23,7 +23,6 @@ type Check = (value: unknown, setting: string) => void;
 type Checks<Name extends string> = Readonly<Record<Name, Check>>;
 
 const FSYNC_MODES: readonly FsyncMode[] = ['never', 'interval', 'always'];
-const MAX_INT = 2_147_483_647;
 
 /** The message does not contain the value, which may be a secret. */
 const mustBe =

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { Address } from './address.js';
+import { NamedError } from './named-error.js';
 import { SCRAM_MECHANISMS } from './security/mechanism.js';
 import type { SaslSettings } from './security/sasl.js';
 import type { TlsSettings } from './security/tls.js';
@@ -49,9 +50,7 @@ const OPTIONS = {
 } as const;
 
 /** The command line does not match the usage. */
-export class UnusableCommandLine extends Error {
-  override readonly name = 'UnusableCommandLine';
-}
+export class UnusableCommandLine extends NamedError {}
 
 /** The options of a broker's process. */
 export interface CommandLine extends StartBrokerOptions {

@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { DirectoryLock } from './directory-lock.js';
 import { epochAfter, outlastEpoch } from './leader-epoch.js';
+import { NamedError } from './named-error.js';
 import { nodeFiles } from './storage/files.js';
 import { readJsonFile } from './topics/damaged-file.js';
 import { replaceSmallFile } from './topics/write-file-atomically.js';
@@ -12,9 +13,7 @@ const FILE = 'broker.json';
 const FORMAT = 1;
 
 /** The data directory has a format that this broker cannot read. */
-export class DataFormatUnsupported extends Error {
-  override readonly name = 'DataFormatUnsupported';
-
+export class DataFormatUnsupported extends NamedError {
   constructor(path: string) {
     super(
       `The data in ${path} has a format that this broker cannot read, so it is left unchanged: move it away, or choose another data directory.`,

@@ -3,15 +3,14 @@ import { lutimes, realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { contentOf, linked, removeOnce, writeLock } from './lock-file.js';
 import { hasEnded, parseHolder, isRemote, TOUCH_MS, describeThisProcess } from './lock-holder.js';
+import { NamedError } from './named-error.js';
 
 const FILE = 'broker.lock';
 /** After this time, another broker may have taken the directory. */
 const LATE_MS = 2 * TOUCH_MS;
 
 /** Another broker uses the data directory. */
-export class DataDirectoryInUse extends Error {
-  override readonly name = 'DataDirectoryInUse';
-
+export class DataDirectoryInUse extends NamedError {
   constructor(
     readonly directory: string,
     readonly pid: number,
@@ -24,9 +23,7 @@ export class DataDirectoryInUse extends Error {
 }
 
 /** The broker has lost its data directory, and can no longer change anything in it. */
-export class DataDirectoryLost extends Error {
-  override readonly name = 'DataDirectoryLost';
-
+export class DataDirectoryLost extends NamedError {
   constructor(readonly directory: string) {
     super(
       `This broker has lost the data directory ${directory}: another broker has taken it, ` +

@@ -4,6 +4,7 @@ import { link, rm, symlink } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ignoreMissing } from './ignore-missing.js';
 import type { LockHolder } from './lock-holder.js';
+import { NamedError } from './named-error.js';
 import { isFullDisk } from './storage/disk-space.js';
 import { nodeFiles } from './storage/files.js';
 
@@ -11,9 +12,7 @@ const REMOVAL_MS = 1_000;
 const POLL_MS = 20;
 
 /** The data directory's file system does not support hard links, which the lock needs. */
-export class HardLinksMissing extends Error {
-  override readonly name = 'HardLinksMissing';
-
+export class HardLinksMissing extends NamedError {
   constructor(file: string, options?: ErrorOptions) {
     super(`${file} cannot be created: the file system does not support hard links`, options);
   }

@@ -1,6 +1,6 @@
 import type { Gap, PartitionRange } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from './command.js';
 import { Failure } from './failure.js';
 import type { Session } from './session.js';
 import {

@@ -1,6 +1,7 @@
-import { Command, CommanderError } from 'commander';
+import { CommanderError, type Command as PlainCommand } from 'commander';
 import { createRequire } from 'node:module';
 
+import { Command, examplesText } from './command.js';
 import { addApply } from './commands/apply.js';
 import { addAudit } from './commands/audit.js';
 import { addBackup } from './commands/backup.js';
@@ -37,7 +38,6 @@ import { addTopics } from './commands/topics.js';
 import { ExitCode, failureOf } from './failure.js';
 import type { Host } from './host.js';
 import { Session, type GlobalOptions } from './session.js';
-import { examples } from './text.js';
 import { atLeast } from './values.js';
 
 const { version } = createRequire(import.meta.url)('../package.json') as { version: string };
@@ -79,7 +79,7 @@ In the folder of a running "millrace dev", commands find its address and key.
 
 Exit codes: 0 done, 1 failed, 2 wrong usage, 3 Millrace is down, 4 key rejected,
 5 events are missing (a gap), 130 interrupted, 141 output closed.
-${examples('topics create orders', `publish orders '{"order":7}'`, 'tail orders --from earliest', 'help export')}`;
+${examplesText('topics create orders', `publish orders '{"order":7}'`, 'tail orders --from earliest', 'help export')}`;
 
 const rootOf = ({ stdout, stderr }: Host): Command =>
   new Command('millrace')
@@ -100,7 +100,7 @@ const rootOf = ({ stdout, stderr }: Host): Command =>
     .exitOverride();
 
 /** Commander would pass a mistyped subcommand to the default one, and blame that one's arguments. */
-function requireKnownSubcommand(parent: Command): void {
+function requireKnownSubcommand(parent: PlainCommand): void {
   const [word] = parent.args;
   const names = parent.commands.map((each) => each.name());
   if (word !== undefined && !word.startsWith('-') && !names.includes(word))

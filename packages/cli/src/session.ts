@@ -33,9 +33,7 @@ export async function* pagesOf<Entry>(pageAt: PageReader<Entry>): AsyncGenerator
 
 /** Reads all pages of a list. */
 export async function entriesOf<Entry>(pageAt: PageReader<Entry>): Promise<Entry[]> {
-  const entries: Entry[] = [];
-  for await (const page of pagesOf(pageAt)) entries.push(...page);
-  return entries;
+  return (await Array.fromAsync(pagesOf(pageAt))).flat();
 }
 
 /** One run of a command: its client, its output, and the signal that stops it. */

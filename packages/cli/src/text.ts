@@ -41,10 +41,6 @@ export function size(bytes: number | null): string {
   return `${(bytes / 1000 ** power).toFixed(1)} ${'kMGTPE'[power - 1]}B`;
 }
 
-/** The end of a command's help. */
-export const examples = (...commands: readonly string[]): string =>
-  `\nExamples:\n${commands.map((command) => `  millrace ${command}`).join('\n')}`;
-
 /** A number with its noun: 1 event, 2 events. */
 export const counted = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? '' : 's'}`;

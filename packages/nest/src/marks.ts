@@ -70,6 +70,15 @@ export class Marks<Mark> {
     this.byPrototype.set(prototype, own.set(method, [...(own.get(method) ?? []), mark]));
   }
 
+  /** A decorator that adds the mark, and refuses a static method. @param name the decorator's */
+  decorator(name: string, mark: Mark): MethodDecorator {
+    return (prototype, method) => {
+      if (typeof prototype === 'function')
+        throw new TypeError(`@${name} cannot run the static method ${String(method)}.`);
+      this.add(prototype, method, mark);
+    };
+  }
+
   /** The marked methods in an application. An instance with several tokens counts once. */
   findIn(modules: ModulesContainer): Marked<Mark>[] {
     const byInstance = new Map(

@@ -104,10 +104,7 @@ export class SubscriptionIndex<Item extends Indexed> {
   }
 
   private bucket({ field, value }: IndexEntry): Set<Item> {
-    let known = this.byField.get(field.id);
-    if (known === undefined) this.byField.set(field.id, (known = { field, buckets: new Map() }));
-    let items = known.buckets.get(value);
-    if (items === undefined) known.buckets.set(value, (items = new Set()));
-    return items;
+    const { buckets } = this.byField.getOrInsert(field.id, { field, buckets: new Map() });
+    return buckets.getOrInsertComputed(value, () => new Set());
   }
 }

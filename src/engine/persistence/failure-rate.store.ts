@@ -5,7 +5,7 @@ import {
   OF_KNOWN_SUBSCRIPTION,
   withSubscriptionsKept,
 } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
-import { lockKey } from '#lib/database/advisory-lock.js';
+import { lockKey, takeLock } from '#lib/database/advisory-lock.js';
 
 async function ratesOf(manager: EntityManager, uids: readonly string[]) {
   const rows = await manager.query<{ uid: string; rate: FailureRate }[]>(
@@ -33,9 +33,7 @@ export class FailureRateStore {
     next: (uid: string, stored: FailureRate | undefined) => FailureRate | undefined,
   ): Promise<void> {
     await withSubscriptionsKept(this.dataSource, async (manager) => {
-      await manager.query(
-        `SELECT pg_advisory_xact_lock(${lockKey.schema('millrace.failure-rates').sql})`,
-      );
+      await takeLock(manager, lockKey.schema('millrace.failure-rates'));
       const stored = await ratesOf(manager, uids);
       const rates = uids.map((uid) => next(uid, stored.get(uid)));
       await manager.query(

@@ -63,9 +63,8 @@ export async function storeFloors(
   also: readonly Statement[] = [],
 ): Promise<StoredBefore> {
   const name = ['floors', ...also.map((each) => each.name)].join('-');
-  if (!texts.has(name)) texts.set(name, prepared(name, floorsWith(also)));
   const [rows] = await manager.query<[(PartitionName & { readonly before: string })[], number]>(
-    texts.get(name)!,
+    texts.getOrInsertComputed(name, () => prepared(name, floorsWith(also))),
     [
       ...also.flatMap(({ parameters }) => parameters),
       ...columnsOf(

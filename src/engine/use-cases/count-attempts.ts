@@ -76,8 +76,6 @@ export class CountAttempts {
   }
 
   private of(uid: string): Attempts {
-    let attempts = this.unsaved.get(uid);
-    if (attempts === undefined) this.unsaved.set(uid, (attempts = noAttempts()));
-    return attempts;
+    return this.unsaved.getOrInsertComputed(uid, noAttempts);
   }
 }

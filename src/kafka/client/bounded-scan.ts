@@ -99,6 +99,9 @@ export class BoundedScan {
   }
 }
 
+/** A scan lets the event loop run after so many records, because deliveries and requests share it. */
+export const RECORDS_PER_TURN = 200;
+
 /** Like `peek`, but also returns undefined if the time is up or the range has expired. */
 export async function peekUntil(
   scan: Pick<BoundedScan, 'peek'>,

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { LogRecord } from '#model/log/log-record.js';
-import { BoundedScan, peekUntil } from './bounded-scan.js';
+import { BoundedScan, peekUntil, RECORDS_PER_TURN } from './bounded-scan.js';
 import type { EventLog, TopicDescription } from './event-log.js';
 import { without, type OffsetRange } from './offset-ranges.js';
 
@@ -11,8 +11,6 @@ const FIRST_STEP = 128;
 const EXCLUDE_FROM_STEP = 512;
 /** With many partitions, even the first steps cost more than asking. */
 const EXCLUDE_FROM_OFFSETS = 1_000;
-/** Deliveries share the thread. */
-const RECORDS_PER_TURN = 200;
 
 /** Offsets that were not read yet. */
 interface Unread extends Readonly<Record<'partition' | 'from' | 'to' | 'step', number>> {

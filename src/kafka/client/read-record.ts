@@ -1,3 +1,4 @@
+import { expecting } from '#lib/errors/error-code.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { EventLog } from './event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnavailable } from './log.errors.js';
@@ -76,10 +77,5 @@ export const isLost = (error: unknown): boolean =>
 export async function findRecord(
   ...[log, position, maxWaitMs]: Parameters<typeof readRecord>
 ): Promise<LogRecord | undefined> {
-  try {
-    return await readRecord(log, position, maxWaitMs);
-  } catch (error) {
-    if (isLost(error)) return undefined;
-    throw error;
-  }
+  return readRecord(log, position, maxWaitMs).catch(expecting(LogOffsetOutOfRange, LogTopicGone));
 }

@@ -4,9 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { Principal } from '#kits/auth/principal.js';
 import { filesConfig } from '#lib/config/files.config.js';
-import { keysConfig } from '#lib/config/keys.config.js';
 import { Cipher } from '#lib/encryption/cipher.js';
-import { keyRingOf } from '#lib/encryption/key-ring.js';
 import { AddressGuard, isForbiddenHost } from '#lib/net/address-guard.js';
 import type { FilesSettings, S3Settings } from '#model/subscriptions/batch-settings.js';
 import { designFiles, type FilesDefinition, type FilesInput } from './domain/files-definition.js';
@@ -28,14 +26,12 @@ export type Caller = Pick<Principal, 'tenant' | 'scopes'>;
  */
 @Injectable()
 export class FilesDefinitions {
-  private readonly cipher: Cipher;
   private readonly guard: AddressGuard;
 
   constructor(
     @Inject(filesConfig.KEY) private readonly allowed: ConfigType<typeof filesConfig>,
-    @Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>,
+    private readonly cipher: Cipher,
   ) {
-    this.cipher = new Cipher(...keyRingOf(keys));
     this.guard = new AddressGuard(allowed.allowCidrs);
   }
 

@@ -1,8 +1,8 @@
 /** Reads a schema with its references: by Confluent's API, and global ids by Apicurio's (v2). */
-import { isJsonObject, type JsonObject } from '#lib/json/json-object.js';
+import { isJsonObject, jsonOf, type JsonObject } from '#lib/json/json-object.js';
 import type { SchemaId } from '#model/events/registry/frame.js';
 import type { RegisteredSchema } from '#model/events/registry/registered-schema.js';
-import { jsonOf, MAX_RESPONSE_BYTES, type RegistryConnection } from './registry-connection.js';
+import { MAX_RESPONSE_BYTES, type RegistryConnection } from './registry-connection.js';
 import { RegistryUnavailable } from './registry.errors.js';
 
 /** Limits the requests for one schema. */

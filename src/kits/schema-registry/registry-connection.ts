@@ -2,7 +2,7 @@ import { get as getHttp, type IncomingMessage } from 'node:http';
 import { get as getHttps } from 'node:https';
 
 import type { RegistryConnectionSettings } from '#lib/config/registry.config.js';
-import { isJsonObject } from '#lib/json/json-object.js';
+import { isJsonObject, jsonOf } from '#lib/json/json-object.js';
 import { certificateAdvice } from '#lib/net/certificate-advice.js';
 import { RegistryUnavailable } from './registry.errors.js';
 
@@ -14,15 +14,6 @@ export const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 /** Confluent's codes for a missing subject, version and schema. A wrong path has plain 404. */
 const NOT_FOUND_CODES: readonly unknown[] = [40_401, 40_402, 40_403];
 const APICURIO_NOT_FOUND = /^(?:Artifact|Version|Content)NotFoundException$/;
-
-/** Text as JSON; undefined if it is none. */
-export function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
 
 /** Whether the registry itself says that it lacks something. A proxy's 404 proves nothing. */
 function saysNotFound(body: string): boolean {

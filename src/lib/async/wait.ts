@@ -36,6 +36,13 @@ export async function unlessAborted<T>(work: Promise<T>, signal?: AbortSignal): 
   }
 }
 
+/** Whether `work` resolves. Never rejects. */
+export const succeeds = (work: Promise<unknown>): Promise<boolean> =>
+  work.then(
+    () => true,
+    () => false,
+  );
+
 /** The result of `work`, or a rejection with `late()` after `ms`. The work continues then. */
 export function within<T>(ms: number, work: Promise<T>, late: () => Error): Promise<T> {
   return race<T>(ms, work, (_, reject) => reject(late()));

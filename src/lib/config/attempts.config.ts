@@ -1,6 +1,5 @@
-import { registerAs } from '@nestjs/config';
 import { declared } from './declared-variables.js';
-import { Variables, type Environment } from './variables.js';
+import { defineNamespace } from './define-namespace.js';
 
 /** The settings of the attempt log. */
 export interface AttemptSettings {
@@ -12,19 +11,12 @@ export interface AttemptSettings {
 }
 
 /** The namespace `attempts`: the `MILLRACE_ATTEMPTS…` variables. */
-export const attemptsConfig = registerAs(
-  'attempts',
-  (env: Environment = process.env, overrides: Partial<AttemptSettings> = {}): AttemptSettings => {
-    const variables = new Variables(env);
-    return {
-      enabled: variables.flag('MILLRACE_ATTEMPTS', declared.MILLRACE_ATTEMPTS.default),
-      retentionSeconds:
-        variables.integer('MILLRACE_ATTEMPTS_SECONDS', 3_600) ??
-        declared.MILLRACE_ATTEMPTS_SECONDS.default,
-      maxBytes:
-        variables.integer('MILLRACE_ATTEMPTS_BYTES', 10_000_000) ??
-        declared.MILLRACE_ATTEMPTS_BYTES.default,
-      ...overrides,
-    };
-  },
-);
+export const attemptsConfig = defineNamespace<AttemptSettings>('attempts', (variables) => ({
+  enabled: variables.flag('MILLRACE_ATTEMPTS', declared.MILLRACE_ATTEMPTS.default),
+  retentionSeconds:
+    variables.integer('MILLRACE_ATTEMPTS_SECONDS', 3_600) ??
+    declared.MILLRACE_ATTEMPTS_SECONDS.default,
+  maxBytes:
+    variables.integer('MILLRACE_ATTEMPTS_BYTES', 10_000_000) ??
+    declared.MILLRACE_ATTEMPTS_BYTES.default,
+}));

@@ -1,6 +1,5 @@
-import { registerAs } from '@nestjs/config';
 import { declared } from './declared-variables.js';
-import { Variables, type Environment } from './variables.js';
+import { defineNamespace } from './define-namespace.js';
 
 /** The limits of the audit log. */
 export interface AuditSettings {
@@ -10,17 +9,9 @@ export interface AuditSettings {
 }
 
 /** The namespace `audit`: the `MILLRACE_AUDIT_…` variables. */
-export const auditConfig = registerAs(
-  'audit',
-  (env: Environment = process.env, overrides: Partial<AuditSettings> = {}): AuditSettings => {
-    const variables = new Variables(env);
-    return {
-      retentionSeconds:
-        variables.integer('MILLRACE_AUDIT_SECONDS', 86_400) ??
-        declared.MILLRACE_AUDIT_SECONDS.default,
-      maxEntries:
-        variables.integer('MILLRACE_AUDIT_ENTRIES', 100) ?? declared.MILLRACE_AUDIT_ENTRIES.default,
-      ...overrides,
-    };
-  },
-);
+export const auditConfig = defineNamespace<AuditSettings>('audit', (variables) => ({
+  retentionSeconds:
+    variables.integer('MILLRACE_AUDIT_SECONDS', 86_400) ?? declared.MILLRACE_AUDIT_SECONDS.default,
+  maxEntries:
+    variables.integer('MILLRACE_AUDIT_ENTRIES', 100) ?? declared.MILLRACE_AUDIT_ENTRIES.default,
+}));

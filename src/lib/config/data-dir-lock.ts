@@ -4,6 +4,7 @@ import { chmod, link, lstat, realpath, rm } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { succeeds } from '#lib/async/wait.js';
 import { StartRefused } from './start-refused.js';
 
 /** The exclusive right to use a data directory. It always ends with the process. */
@@ -21,12 +22,6 @@ async function socketPath(dataDir: string): Promise<string> {
   if (path.length <= MAX_SOCKET_PATH) return path;
   return join(tmpdir(), `millrace-${createHash('sha256').update(path).digest('hex').slice(0, 20)}`);
 }
-
-const succeeds = (work: Promise<unknown>): Promise<boolean> =>
-  work.then(
-    () => true,
-    () => false,
-  );
 
 function isAnswered(path: string): Promise<boolean> {
   const socket = connect(path, () => socket.destroy());

@@ -1,6 +1,5 @@
-import { registerAs } from '@nestjs/config';
 import { resolve } from 'node:path';
-import { Variables, type Environment } from './variables.js';
+import { defineNamespace } from './define-namespace.js';
 
 /** Where files may go. */
 export interface DestinationSettings {
@@ -11,18 +10,10 @@ export interface DestinationSettings {
 }
 
 /** The namespace `files`: the `MILLRACE_FILES_…` variables. */
-export const filesConfig = registerAs(
-  'files',
-  (
-    env: Environment = process.env,
-    overrides: Partial<DestinationSettings> = {},
-  ): DestinationSettings => {
-    const variables = new Variables(env);
-    const dir = variables.optional('MILLRACE_FILES_DIR');
-    return {
-      dir: dir && resolve(dir),
-      allowCidrs: variables.cidrs('MILLRACE_FILES_ALLOW_CIDRS'),
-      ...overrides,
-    };
-  },
-);
+export const filesConfig = defineNamespace<DestinationSettings>('files', (variables) => {
+  const dir = variables.optional('MILLRACE_FILES_DIR');
+  return {
+    dir: dir && resolve(dir),
+    allowCidrs: variables.cidrs('MILLRACE_FILES_ALLOW_CIDRS'),
+  };
+});

@@ -1,6 +1,5 @@
-import { registerAs } from '@nestjs/config';
 import { declared } from './declared-variables.js';
-import { SettingInvalid } from './start-refused.js';
+import { defineNamespace } from './define-namespace.js';
 import { Variables, type Environment } from './variables.js';
 
 /** Where the process listens, and for which pages. */
@@ -22,17 +21,6 @@ function isOrigin(text: string): boolean {
   return host !== '' && text === `${protocol}//${host}`;
 }
 
-function loadAllowedOrigins(variables: Variables): readonly string[] {
-  const name = 'MILLRACE_HTTP_ALLOW_ORIGINS';
-  const origins = variables.list(name) ?? [];
-  const wrong = origins.find((origin) => !isOrigin(origin));
-  if (wrong === undefined) return origins;
-  throw new SettingInvalid(
-    name,
-    `must be exact origins like https://shop.example, without a path or "*", not "${wrong}"`,
-  );
-}
-
 /** Hosting platforms name the port in `PORT`. Millrace's own variable wins. */
 const portVariable = (variables: Variables): string =>
   variables.optional('MILLRACE_HTTP_PORT') === undefined ? 'PORT' : 'MILLRACE_HTTP_PORT';
@@ -48,15 +36,12 @@ export function httpWarnings(env: Environment): readonly string[] {
 }
 
 /** The namespace `http`: the `MILLRACE_HTTP_…` variables, and `PORT`. */
-export const httpConfig = registerAs(
-  'http',
-  (env: Environment = process.env, overrides: Partial<HttpSettings> = {}): HttpSettings => {
-    const variables = new Variables(env);
-    return {
-      host: variables.text('MILLRACE_HTTP_HOST', declared.MILLRACE_HTTP_HOST.default),
-      port: variables.port(portVariable(variables), declared.MILLRACE_HTTP_PORT.default),
-      allowOrigins: loadAllowedOrigins(variables),
-      ...overrides,
-    };
-  },
-);
+export const httpConfig = defineNamespace<HttpSettings>('http', (variables) => ({
+  host: variables.text('MILLRACE_HTTP_HOST', declared.MILLRACE_HTTP_HOST.default),
+  port: variables.port(portVariable(variables), declared.MILLRACE_HTTP_PORT.default),
+  allowOrigins: variables.listOf(
+    'MILLRACE_HTTP_ALLOW_ORIGINS',
+    isOrigin,
+    'exact origins like https://shop.example, without a path or "*"',
+  ),
+}));

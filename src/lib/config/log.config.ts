@@ -1,6 +1,5 @@
-import { registerAs } from '@nestjs/config';
 import { declared } from './declared-variables.js';
-import { Variables, type Environment } from './variables.js';
+import { defineNamespace } from './define-namespace.js';
 
 /** Log levels; each includes those before it. */
 export const logLevels = ['silent', 'fatal', 'error', 'warn', 'info', 'debug', 'trace'] as const;
@@ -14,14 +13,6 @@ export interface LogSettings {
 }
 
 /** The namespace `log`: `MILLRACE_LOG_LEVEL`. */
-export const logConfig = registerAs(
-  'log',
-  (env: Environment = process.env, overrides: Partial<LogSettings> = {}): LogSettings => {
-    const variables = new Variables(env);
-    return {
-      level:
-        variables.oneOf('MILLRACE_LOG_LEVEL', logLevels) ?? declared.MILLRACE_LOG_LEVEL.default,
-      ...overrides,
-    };
-  },
-);
+export const logConfig = defineNamespace<LogSettings>('log', (variables) => ({
+  level: variables.oneOf('MILLRACE_LOG_LEVEL', logLevels) ?? declared.MILLRACE_LOG_LEVEL.default,
+}));

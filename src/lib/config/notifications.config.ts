@@ -1,7 +1,7 @@
-import { registerAs } from '@nestjs/config';
 import { declared } from './declared-variables.js';
+import { defineNamespace } from './define-namespace.js';
 import { SettingInvalid } from './start-refused.js';
-import { isDevMode, Variables, type Environment } from './variables.js';
+import { isDevMode, type Variables } from './variables.js';
 
 /** Where notifications go, and when a consumer group raises one. */
 export interface NotificationSettings {
@@ -25,19 +25,12 @@ function loadNotificationsTopic(variables: Variables): string {
 const DEV_STUCK_SECONDS = 30;
 
 /** The namespace `notifications`: `MILLRACE_NOTIFICATIONS_TOPIC` and `MILLRACE_GROUP_STUCK_SECONDS`. */
-export const notificationsConfig = registerAs(
+export const notificationsConfig = defineNamespace<NotificationSettings>(
   'notifications',
-  (
-    env: Environment = process.env,
-    overrides: Partial<NotificationSettings> = {},
-  ): NotificationSettings => {
-    const variables = new Variables(env);
-    return {
-      topic: loadNotificationsTopic(variables),
-      groupStuckSeconds:
-        variables.integer('MILLRACE_GROUP_STUCK_SECONDS', 1) ??
-        (isDevMode(env) ? DEV_STUCK_SECONDS : declared.MILLRACE_GROUP_STUCK_SECONDS.default),
-      ...overrides,
-    };
-  },
+  (variables, env) => ({
+    topic: loadNotificationsTopic(variables),
+    groupStuckSeconds:
+      variables.integer('MILLRACE_GROUP_STUCK_SECONDS', 1) ??
+      (isDevMode(env) ? DEV_STUCK_SECONDS : declared.MILLRACE_GROUP_STUCK_SECONDS.default),
+  }),
 );

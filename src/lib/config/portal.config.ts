@@ -1,6 +1,6 @@
-import { registerAs } from '@nestjs/config';
+import { defineNamespace } from './define-namespace.js';
 import { SettingInvalid } from './start-refused.js';
-import { Variables, type Environment } from './variables.js';
+import type { Variables } from './variables.js';
 
 /** Where customers reach the portal, and which pages may embed it. */
 export interface PortalSettings {
@@ -22,22 +22,12 @@ function loadUrl(variables: Variables): string | undefined {
   throw new SettingInvalid(name, 'must be an origin like https://webhooks.example, without a path');
 }
 
-function loadOrigins(variables: Variables): readonly string[] {
-  const name = 'MILLRACE_PORTAL_ORIGINS';
-  const origins = variables.list(name) ?? [];
-  const wrong = origins.find((origin) => !FRAME_SOURCE.test(origin));
-  if (wrong === undefined) return origins;
-  throw new SettingInvalid(
-    name,
-    `must be origins like https://app.example or https://*.app.example, without a path, not "${wrong}"`,
-  );
-}
-
 /** The namespace `portal`: the `MILLRACE_PORTAL_…` variables. */
-export const portalConfig = registerAs(
-  'portal',
-  (env: Environment = process.env, overrides: Partial<PortalSettings> = {}): PortalSettings => {
-    const variables = new Variables(env);
-    return { url: loadUrl(variables), origins: loadOrigins(variables), ...overrides };
-  },
-);
+export const portalConfig = defineNamespace<PortalSettings>('portal', (variables) => ({
+  url: loadUrl(variables),
+  origins: variables.listOf(
+    'MILLRACE_PORTAL_ORIGINS',
+    (origin) => FRAME_SOURCE.test(origin),
+    'origins like https://app.example or https://*.app.example, without a path',
+  ),
+}));

@@ -1,9 +1,9 @@
-import { registerAs } from '@nestjs/config';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { messageOf } from '#lib/errors/message-of.js';
+import { defineNamespace } from './define-namespace.js';
 import { SettingInvalid } from './start-refused.js';
-import { Variables, type Environment } from './variables.js';
+import type { Variables } from './variables.js';
 
 /** How Millrace reaches a schema registry. */
 export interface RegistryConnectionSettings {
@@ -102,13 +102,6 @@ function connectionOf(variables: Variables): RegistryConnectionSettings | undefi
 }
 
 /** The namespace `registry`: the `SCHEMA_REGISTRY_…` variables. See docs/kafka/schema-registry.md. */
-export const registryConfig = registerAs(
-  'registry',
-  (
-    env: Environment = process.env,
-    overrides: Partial<RegistrySettings> = {},
-  ): RegistrySettings => ({
-    connection: connectionOf(new Variables(env)),
-    ...overrides,
-  }),
-);
+export const registryConfig = defineNamespace<RegistrySettings>('registry', (variables) => ({
+  connection: connectionOf(variables),
+}));

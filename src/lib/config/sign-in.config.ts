@@ -1,7 +1,7 @@
-import { registerAs } from '@nestjs/config';
 import { messageOf } from '#lib/errors/message-of.js';
+import { defineNamespace } from './define-namespace.js';
 import { SettingInvalid } from './start-refused.js';
-import { Variables, type Environment } from './variables.js';
+import type { Variables } from './variables.js';
 
 const ROLE_NAMES = ['viewer', 'support', 'developer', 'admin'] as const;
 
@@ -116,10 +116,6 @@ function oidcOf(variables: Variables): OidcSettings | undefined {
 }
 
 /** The namespace `signIn`. See docs/operations/single-sign-on.md. */
-export const signInConfig = registerAs(
-  'signIn',
-  (env: Environment = process.env, overrides: Partial<SignInSettings> = {}): SignInSettings => ({
-    oidc: oidcOf(new Variables(env)),
-    ...overrides,
-  }),
-);
+export const signInConfig = defineNamespace<SignInSettings>('signIn', (variables) => ({
+  oidc: oidcOf(variables),
+}));

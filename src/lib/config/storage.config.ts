@@ -1,8 +1,8 @@
-import { registerAs } from '@nestjs/config';
 import { resolve } from 'node:path';
 import { declared } from './declared-variables.js';
+import { defineNamespace } from './define-namespace.js';
 import { SettingInvalid } from './start-refused.js';
-import { Variables, type Environment } from './variables.js';
+import type { Variables } from './variables.js';
 
 /** The data directory and its disk. */
 export interface StorageSettings {
@@ -36,18 +36,11 @@ function failureSecondsOf(variables: Variables): number | undefined {
 }
 
 /** The namespace `storage`: `MILLRACE_DATA_DIR`, and the variables about the use of disks. */
-export const storageConfig = registerAs(
-  'storage',
-  (env: Environment = process.env, overrides: Partial<StorageSettings> = {}): StorageSettings => {
-    const variables = new Variables(env);
-    return {
-      dataDir: resolve(variables.text('MILLRACE_DATA_DIR', declared.MILLRACE_DATA_DIR.default)),
-      reserveBytes: variables.integer('MILLRACE_DISK_RESERVE_BYTES', 0),
-      resultBytes: variables.integer('MILLRACE_RESULTS_BYTES', 1_000_000),
-      failureBytes: variables.integer('MILLRACE_FAILURES_BYTES', 1_000_000),
-      failureSeconds: failureSecondsOf(variables),
-      isDisposable: variables.flag('MILLRACE_DISPOSABLE'),
-      ...overrides,
-    };
-  },
-);
+export const storageConfig = defineNamespace<StorageSettings>('storage', (variables) => ({
+  dataDir: resolve(variables.text('MILLRACE_DATA_DIR', declared.MILLRACE_DATA_DIR.default)),
+  reserveBytes: variables.integer('MILLRACE_DISK_RESERVE_BYTES', 0),
+  resultBytes: variables.integer('MILLRACE_RESULTS_BYTES', 1_000_000),
+  failureBytes: variables.integer('MILLRACE_FAILURES_BYTES', 1_000_000),
+  failureSeconds: failureSecondsOf(variables),
+  isDisposable: variables.flag('MILLRACE_DISPOSABLE'),
+}));

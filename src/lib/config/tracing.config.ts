@@ -1,11 +1,11 @@
-import { registerAs } from '@nestjs/config';
 import { readFileSync } from 'node:fs';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { createSecureContext } from 'node:tls';
 import { messageOf } from '#lib/errors/message-of.js';
 import { declared } from './declared-variables.js';
+import { defineNamespace } from './define-namespace.js';
 import { SettingInvalid } from './start-refused.js';
-import { Variables, type Environment } from './variables.js';
+import { Variables } from './variables.js';
 
 const PROTOCOLS = ['http/protobuf', 'http/json'] as const;
 const SAMPLERS = [
@@ -227,15 +227,12 @@ function exportOf(variables: OtelVariables): ExportSettings | undefined {
 const OF_OTHERS = /_(?:METRICS?|LOGS|LOGRECORD|BLRP|PROMETHEUS|NODE)_/;
 
 /** The namespace `tracing`: OpenTelemetry's `OTEL_…` variables. See docs/reference/tracing.md. */
-export const tracingConfig = registerAs(
-  'tracing',
-  (env: Environment = process.env, overrides: Partial<TracingSettings> = {}): TracingSettings => {
-    const variables = new OtelVariables(env);
-    const settings = exportOf(variables);
-    const warnings = Object.keys(settings === undefined ? {} : env)
-      .filter((name) => name.startsWith('OTEL_') && !OF_OTHERS.test(name))
-      .filter((name) => !variables.read.has(name) && variables.optional(name) !== undefined)
-      .map((name) => `${name} has no effect on Millrace's spans. See docs/reference/tracing.md.`);
-    return { export: settings, warnings, ...overrides };
-  },
-);
+export const tracingConfig = defineNamespace<TracingSettings>('tracing', (_, env) => {
+  const variables = new OtelVariables(env);
+  const settings = exportOf(variables);
+  const warnings = Object.keys(settings === undefined ? {} : env)
+    .filter((name) => name.startsWith('OTEL_') && !OF_OTHERS.test(name))
+    .filter((name) => !variables.read.has(name) && variables.optional(name) !== undefined)
+    .map((name) => `${name} has no effect on Millrace's spans. See docs/reference/tracing.md.`);
+  return { export: settings, warnings };
+});

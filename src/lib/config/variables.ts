@@ -86,12 +86,20 @@ export class Variables {
     throw new SettingInvalid(name, `must be a comma-separated list, not "${value}"`);
   }
 
+  /**
+   * Comma-separated values that all pass a test; none if it is not set.
+   * @param what completes "must be"
+   */
+  listOf(name: string, isValid: (item: string) => boolean, what: string): readonly string[] {
+    const items = this.list(name) ?? [];
+    const wrong = items.find((item) => !isValid(item));
+    if (wrong === undefined) return items;
+    throw new SettingInvalid(name, `must be ${what}, not "${wrong}"`);
+  }
+
   /** Comma-separated CIDR blocks; none if it is not set. */
   cidrs(name: string): readonly string[] {
-    const blocks = this.list(name) ?? [];
-    const wrong = blocks.find((block) => !isCidr(block));
-    if (wrong === undefined) return blocks;
-    throw new SettingInvalid(name, `must be CIDR blocks like 10.0.0.0/8, not "${wrong}"`);
+    return this.listOf(name, isCidr, 'CIDR blocks like 10.0.0.0/8');
   }
 }
 

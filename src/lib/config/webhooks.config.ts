@@ -1,10 +1,10 @@
-import { registerAs } from '@nestjs/config';
 import { unescape } from 'node:querystring';
 
 import type { ProxySettings } from '#lib/net/egress-proxy.js';
 import { declared } from './declared-variables.js';
+import { defineNamespace } from './define-namespace.js';
 import { SettingInvalid } from './start-refused.js';
-import { Variables, type Environment } from './variables.js';
+import type { Variables } from './variables.js';
 
 /** A smaller number was probably meant as days. */
 const MIN_DISABLE_AFTER_SECONDS = 3_600;
@@ -47,16 +47,9 @@ function loadDisableAfter(variables: Variables): number {
 }
 
 /** The namespace `webhooks`: the variables `MILLRACE_WEBHOOK_…`. */
-export const webhooksConfig = registerAs(
-  'webhooks',
-  (env: Environment = process.env, overrides: Partial<WebhooksSettings> = {}): WebhooksSettings => {
-    const variables = new Variables(env);
-    return {
-      allowCidrs: variables.cidrs('MILLRACE_WEBHOOK_ALLOW_CIDRS'),
-      tenantAllowCidrs: variables.cidrs('MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS'),
-      proxy: loadProxy(variables),
-      disableAfterSeconds: loadDisableAfter(variables),
-      ...overrides,
-    };
-  },
-);
+export const webhooksConfig = defineNamespace<WebhooksSettings>('webhooks', (variables) => ({
+  allowCidrs: variables.cidrs('MILLRACE_WEBHOOK_ALLOW_CIDRS'),
+  tenantAllowCidrs: variables.cidrs('MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS'),
+  proxy: loadProxy(variables),
+  disableAfterSeconds: loadDisableAfter(variables),
+}));

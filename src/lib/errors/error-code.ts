@@ -4,9 +4,12 @@ export const errorCode = (error: unknown): string | undefined =>
     ? error.code
     : undefined;
 
-/** For `catch`: turns errors with these codes into undefined, and throws the others. */
+/** For `catch`: turns errors with these codes or classes into undefined, and throws the others. */
 export const expecting =
-  (...codes: readonly string[]) =>
+  (...expected: readonly (string | (abstract new (...parts: never) => Error))[]) =>
   (error: unknown): undefined => {
-    if (!codes.includes(errorCode(error) ?? '')) throw error;
+    const fits = expected.some((each) =>
+      typeof each === 'string' ? each === errorCode(error) : error instanceof each,
+    );
+    if (!fits) throw error;
   };

@@ -3,8 +3,8 @@ import { freemem, totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 
 import { processLimits } from '#lib/quota/capacities.js';
+import { MIB } from '#lib/quota/units.js';
 
-const MIB = 1024 ** 2;
 /** Three semi-spaces, as the start scripts set them. */
 const YOUNG_BYTES = 48 * MIB;
 /** Other programs may fill most of a large machine without any harm. */

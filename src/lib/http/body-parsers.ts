@@ -70,7 +70,7 @@ function requireExactTransform(text: string): void {
 }
 
 /**
- * Only a filter understands `NumberText`, so all other numbers become doubles. A command has its
+ * Only a filter understands `{ number }`, so all other numbers become doubles. A command has its
  * filter one level down, in its definition or its patch.
  * @throws FieldInvalid if that would change what a transform sends
  */

@@ -23,12 +23,11 @@ import { RouteTable, SQS_ROUTES } from './route-table.js';
 const waiting = new WeakMap<Socket, Set<ServerResponse>>();
 
 function waitingOn(socket: Socket): Set<ServerResponse> {
-  const known = waiting.get(socket);
-  if (known !== undefined) return known;
-  const responses = new Set<ServerResponse>();
-  waiting.set(socket, responses);
-  socket.once('close', () => responses.forEach((response) => response.destroy().emit('close')));
-  return responses;
+  return waiting.getOrInsertComputed(socket, () => {
+    const responses = new Set<ServerResponse>();
+    socket.once('close', () => responses.forEach((response) => response.destroy().emit('close')));
+    return responses;
+  });
 }
 
 /**

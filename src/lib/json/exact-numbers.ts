@@ -1,10 +1,5 @@
 /** Compares JSON numbers by their digits, because JSON.parse rounds them to doubles. */
 
-/** A number that may not fit a double, as text, which parsers do not round. */
-export interface NumberText {
-  readonly number: string;
-}
-
 const NUMBER = /^(-?)(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([+-]?)0*(\d+))?$/;
 /** Longer exponents do not fit exact arithmetic. */
 const MAX_EXPONENT_DIGITS = 15;
@@ -69,7 +64,7 @@ export function fitsDouble(text: string): boolean {
 export const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /**
- * Like JSON.parse, but converts numbers that do not fit a double to `NumberText`.
+ * Like JSON.parse, but converts numbers that do not fit a double to `{ number: digits }`.
  * @throws SyntaxError
  */
 export function parseExactly(text: string): unknown {

@@ -1,5 +1,7 @@
 /** The bytes of the characters that give JSON text its structure. */
 
+export const LINE_FEED = 0x0a;
+export const CARRIAGE_RETURN = 0x0d;
 export const SPACE = 0x20;
 export const QUOTE = 0x22;
 export const COMMA = 0x2c;

@@ -5,10 +5,12 @@
 import { isUtf8 } from 'node:buffer';
 import {
   BACKSLASH,
+  CARRIAGE_RETURN,
   CLOSE_BRACE,
   CLOSE_BRACKET,
   COLON,
   COMMA,
+  LINE_FEED,
   MINUS,
   NINE,
   OPEN_BRACE,
@@ -20,11 +22,9 @@ import {
 import { escapeMarks, firstMarked, wordsOf } from './words.js';
 
 /** The result of a scan that found no valid JSON. */
-const INVALID = -1;
+export const INVALID = -1;
 
 const TAB = 0x09;
-const LINE_FEED = 0x0a;
-const CARRIAGE_RETURN = 0x0d;
 const PLUS = 0x2b;
 const POINT = 0x2e;
 const LOWER_E = 0x65;

@@ -1,8 +1,6 @@
 /** Reads the members of JSON objects from bytes, and builds only the values that somebody asks for. */
 import { CLOSE_BRACE, COLON, COMMA, OPEN_BRACE, QUOTE } from './json-bytes.js';
-import { spaceEnd, stringEnd, valueEnd } from './json-check.js';
-
-const INVALID = -1;
+import { INVALID, spaceEnd, stringEnd, valueEnd } from './json-check.js';
 
 const repeats = (json: Buffer, start: number, end: number, at: number): boolean => {
   for (let index = start, shift = at - start; index < end; index += 1)

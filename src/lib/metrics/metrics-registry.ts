@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
-import { collectDefaultMetrics, Gauge, Registry, type Metric } from 'prom-client';
+import { collectDefaultMetrics, Counter, Gauge, Registry, type Metric } from 'prom-client';
 
 const SAMPLE_EVERY_MS = 10;
 
@@ -35,14 +35,19 @@ export const defineGauge = definer('gauge');
 export const defineHistogram = definer('histogram');
 
 /**
- * The metrics of the process, including Node's. Create a metric with `registers: [registry]` and a
- * name that starts with `millrace_`. Add a collector instead if series come and go, or if they
- * change with each event: prom-client hashes the labels at each change.
+ * The metrics of the process, including Node's. Create a counter with `counter`, and another metric
+ * with `registers: [registry]`. A name starts with `millrace_`. Add a collector instead if series come
+ * and go, or if they change with each event: prom-client hashes the labels at each change.
  */
 @Injectable()
 export class MetricsRegistry extends Registry {
   private readonly collectors: Collector[] = [];
   private nodeMetrics: Promise<void> | undefined;
+
+  /** Creates a counter in this registry. */
+  counter<Label extends string>(name: string, help: string, labelNames: readonly Label[] = []) {
+    return new Counter({ name, help, labelNames, registers: [this] });
+  }
 
   /** Collectors may share a metric, but no series. */
   addCollector(collector: Collector): void {

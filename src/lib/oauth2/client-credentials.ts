@@ -1,6 +1,6 @@
 /** The messages of the client credentials grant of OAuth 2.0 (RFC 6749, section 4.4). */
 import { quoteWithout } from '#lib/errors/hide-secrets.js';
-import { isJsonObject } from '#lib/json/json-object.js';
+import { isJsonObject, jsonOf } from '#lib/json/json-object.js';
 
 /** A client of a token endpoint. */
 export interface ClientCredentials {
@@ -60,13 +60,9 @@ export function tokenRequestOf(client: ClientCredentials): {
 }
 
 function fieldsOf(body: Buffer): Readonly<Record<string, unknown>> {
-  try {
-    const json: unknown = JSON.parse(new TextDecoder().decode(body));
-    return isJsonObject(json) ? json : {};
-  } catch {
-    // The caller reports the missing fields. The parser's message would quote the body.
-    return {};
-  }
+  const json = jsonOf(new TextDecoder().decode(body));
+  // The caller reports the missing fields. The parser's message would quote the body.
+  return isJsonObject(json) ? json : {};
 }
 
 /** Only the two fields of section 5.2, because any other part of the body may be a token. */

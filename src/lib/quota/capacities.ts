@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
+import { MIB } from './units.js';
 
 /** The limits that the system sets for this process. */
 export interface ProcessLimits {
@@ -8,7 +9,6 @@ export interface ProcessLimits {
   readonly memoryBytes: number;
 }
 
-const MIB = 1024 ** 2;
 /** For Postgres, Kafka, the spool and Node itself. */
 const OWN_FILES = 256;
 /** The limit of macOS. Windows has none. */

@@ -11,6 +11,7 @@ import { SchemaRegistryModule } from '#kits/schema-registry/schema-registry.modu
 import { statusNoteHandlers } from '#kits/status-waits/kafka/status-note.handlers.js';
 import { statusWaiterFor } from '#kits/status-waits/status-waiter.js';
 import { EventSampler } from '#kits/subscriptions/health/event-sampler.js';
+import { cipherProvider } from '#lib/config/cipher.provider.js';
 import { DatabaseModule } from '#lib/database/database.module.js';
 import { AttemptLog } from './attempts/domain/attempt.js';
 import { AttemptsController } from './attempts/http/attempts.controller.js';
@@ -148,6 +149,7 @@ import { SurveyChains } from './timelines/use-cases/survey-chains.js';
   providers: [
     // Attempts
     OpaqueIds,
+    cipherProvider,
     { provide: AttemptLog, useExisting: AttemptStore },
     AttemptStore,
     AwaitMessages,

@@ -4,6 +4,7 @@ import { clearJobs } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { tenantDeletionHandlers } from '#kits/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { SchemaRegistryModule } from '#kits/schema-registry/schema-registry.module.js';
 import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
+import { cipherProvider } from '#lib/config/cipher.provider.js';
 import { JobsController } from './http/jobs.controller.js';
 import { JobWorkersController } from './http/workers.controller.js';
 import { JobsHandlers } from './kafka/jobs.handlers.js';
@@ -42,6 +43,7 @@ import { WorkOnSlice } from './use-cases/jobs/work-on-slice.js';
     JobStore,
     LogPositions,
     ReencryptJobs,
+    cipherProvider,
     SliceStore,
     WorkOnSlice,
   ],

@@ -8,6 +8,7 @@ import { ingestClientFor } from '#kits/publishing/ingest-client.js';
 import { WritingModule } from '#kits/publishing/writing/writing.module.js';
 import { subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import { recordLostChange } from '#kits/telemetry/audit/lost-changes.js';
+import { cipherProvider } from '#lib/config/cipher.provider.js';
 import { DatabaseModule } from '#lib/database/database.module.js';
 import { AccessKeys } from './front/access-keys.js';
 import { Commands } from './front/commands.js';
@@ -53,6 +54,7 @@ import { SettleMessages } from './use-cases/settle-messages.js';
     SendMessages,
     SettleMessages,
     AccessKeys,
+    cipherProvider,
     Actions,
     Commands,
     MetadataStore,

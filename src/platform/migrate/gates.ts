@@ -5,6 +5,7 @@ import { LogTopicGone } from '#kafka/client/log.errors.js';
 import { StartRefused } from '#lib/config/start-refused.js';
 import { requireSchema } from '#lib/database/migrate-schema.js';
 import { withSession, type Session } from '#lib/database/session.js';
+import { expecting } from '#lib/errors/error-code.js';
 
 /**
  * Keeps Millrace from starting on a server that has half of a move. A closed gate also shows that
@@ -26,9 +27,7 @@ export function kafkaGate(admin: LogAdmin, prefix: string): Gate {
       (await admin.listTopics()).find((name) => name.startsWith(start))?.slice(start.length),
     async close(id) {
       // A Kafka that deletes no topics would keep its gate closed for ever. It says so for any name.
-      await admin.deleteTopic(`${start}probe`).catch((error: unknown) => {
-        if (!(error instanceof LogTopicGone)) throw error;
-      });
+      await admin.deleteTopic(`${start}probe`).catch(expecting(LogTopicGone));
       await admin.createTopic({ name: start + id, partitions: 1 });
     },
     open: (id) => admin.deleteTopic(start + id),

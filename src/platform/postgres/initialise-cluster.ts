@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { chown, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { succeeds } from '#lib/async/wait.js';
 import { StartRefused } from '#lib/config/start-refused.js';
 import { ended } from '../supervised-process.js';
 import { cannotRun, type PostgresBinaries } from './postgres-binaries.js';
@@ -22,12 +23,6 @@ export interface ClusterPlan {
   /** Called when initdb has started. */
   readonly onSpawned: () => void;
 }
-
-const isInitialised = (directory: string): Promise<boolean> =>
-  readFile(join(directory, 'PG_VERSION')).then(
-    () => true,
-    () => false,
-  );
 
 async function runInitdb(plan: ClusterPlan, draft: string): Promise<void> {
   const { path, handle } = await openForChild(draft);
@@ -67,7 +62,7 @@ async function runInitdb(plan: ClusterPlan, draft: string): Promise<void> {
  * @throws StartRefused with initdb's error
  */
 export async function initialiseCluster(plan: ClusterPlan): Promise<void> {
-  if (await isInitialised(plan.directory)) return;
+  if (await succeeds(readFile(join(plan.directory, 'PG_VERSION')))) return;
   const draft = `${plan.directory}.new`;
   await rm(draft, { recursive: true, force: true });
   await makeOwned(draft, plan.user);

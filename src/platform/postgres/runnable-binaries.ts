@@ -14,6 +14,7 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
+import { succeeds } from '#lib/async/wait.js';
 import { StartRefused } from '#lib/config/start-refused.js';
 import { errorCode } from '#lib/errors/error-code.js';
 import { messageOf } from '#lib/errors/message-of.js';
@@ -122,10 +123,7 @@ export async function runnableBinaries(
 ): Promise<PostgresBinaries> {
   const native = resolve(dirname(installed.postgres), '..');
   // Whatever the reason is, a copy is the remedy, and its failure is reported.
-  const isLinked = await linkLibraries(native).then(
-    () => true,
-    () => false,
-  );
+  const isLinked = await succeeds(linkLibraries(native));
   if (user !== undefined) {
     const isUsable = isLinked && (await canReach(user, installed.postgres));
     return isUsable ? installed : binariesIn(await temporaryCopyOf(native));

@@ -34,11 +34,23 @@ export function api<M extends Method, P extends PathOf<M>>(
   return millrace.request<M, P>(method, path, { ...options, retry: false });
 }
 
+/**
+ * The `queryFn` of a GET, which ends when its query is cancelled. If another option of the query
+ * is a function of its data, call `api` instead: TypeScript would infer `unknown`.
+ */
+export const reading =
+  <P extends PathOf<'GET'>>(path: P, options?: RequestOptions<'GET', P>) =>
+  ({ signal }: { signal: AbortSignal }) =>
+    api<'GET', P>('GET', path, { ...options, signal });
+
+/** The body of a response, with the tag for `If-Match`. */
+export type Tagged<Body> = { body: Body; etag: string };
+
 /** Like a GET with `api`, but also returns the tag for `If-Match`. */
 export async function getWithETag<P extends PathOf<'GET'>>(
   path: P,
   options: RequestOptions<'GET', P>,
-): Promise<{ body: ResponseOf<'GET', P>; etag: string }> {
+): Promise<Tagged<ResponseOf<'GET', P>>> {
   let response: Response | undefined;
   const client = new Millrace({
     url: location.origin,

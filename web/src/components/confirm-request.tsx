@@ -1,5 +1,6 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { Confirm, type ConfirmProps } from './dialog';
+import { Confirm, confirming, type ConfirmProps } from './dialog';
+import { DialogButton } from './dialog-button';
 
 interface Props extends Omit<ConfirmProps, 'onConfirm' | 'busy' | 'error'> {
   send: () => Promise<unknown>;
@@ -19,11 +20,18 @@ export function ConfirmRequest({ send, changes, onClose, ...confirm }: Props) {
   }
   return (
     <Confirm
-      busy={request.isPending}
-      error={request.error}
-      onConfirm={() => request.mutate(undefined, { onSuccess: close })}
+      {...confirming(request, undefined, { onSuccess: close })}
       onClose={close}
       {...confirm}
     />
+  );
+}
+
+/** A small button that opens a `ConfirmRequest`. */
+export function ConfirmButton({ label, ...request }: Omit<Props, 'onClose'> & { label: string }) {
+  return (
+    <DialogButton small dialog={(close) => <ConfirmRequest {...request} onClose={close} />}>
+      {label}
+    </DialogButton>
   );
 }

@@ -142,7 +142,11 @@ export function Confirm(props: ConfirmProps) {
   );
 }
 
-/** Spread this on a `Confirm` whose action is a mutation without variables. */
-export function confirming(mutation: { mutate: () => void; isPending: boolean; error: unknown }) {
-  return { onConfirm: mutation.mutate, busy: mutation.isPending, error: mutation.error };
+/** Spread this on a `Confirm` whose action is a mutation. It passes `args` to `mutate`. */
+export function confirming<Args extends unknown[]>(
+  mutation: { mutate: (...args: Args) => void; isPending: boolean; error: unknown },
+  ...args: NoInfer<Args>
+) {
+  const { mutate, isPending, error } = mutation;
+  return { onConfirm: () => mutate(...args), busy: isPending, error };
 }

@@ -3,7 +3,7 @@ export { setAccent } from './accent';
 export { Badge, Chip, type Tone } from './badge';
 export { Button } from './button';
 export { CodeBlock, type Code } from './code-block';
-export { ConfirmRequest } from './confirm-request';
+export { ConfirmButton, ConfirmRequest } from './confirm-request';
 export { CopyButton, Id } from './copy-button';
 export { DateTimeField } from './date-time-field';
 export { Confirm, confirming, Dialog, SidePanel } from './dialog';

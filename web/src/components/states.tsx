@@ -69,7 +69,8 @@ export interface LoadedProps<Data> {
   query: { data: Data | undefined; error: unknown; refetch: () => unknown };
   /** Completes "Could not load …": "the topics". */
   what: string;
-  children: (data: Data) => ReactNode;
+  /** Without it, only the loading and the failure show. */
+  children?: (data: Data) => ReactNode;
 }
 
 /** Shows a query's data, or that it is loading or has failed. A failed refresh keeps the data. */
@@ -79,7 +80,7 @@ export function Loaded<Data>({ query, what, children }: LoadedProps<Data>) {
   const title = `Could not ${data === undefined ? 'load' : 'refresh'} ${what}.`;
   return (
     <>
-      {data !== undefined && children(data)}
+      {data !== undefined && children?.(data)}
       {Boolean(error) && (
         <div className="load-failure">
           <Failure error={error} title={title} onRetry={refetch} />

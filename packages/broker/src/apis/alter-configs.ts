@@ -1,5 +1,5 @@
 import { ErrorCode, KafkaError } from '@millrace/kafka-protocol/error-codes.js';
-import { array, bool, int16, int32, int8, string } from '@millrace/kafka-protocol/grammar/types.js';
+import { array, bool, int32, int8, string } from '@millrace/kafka-protocol/grammar/types.js';
 import { ConfigOperation, ResourceType } from '@millrace/kafka-protocol/messages/constants.js';
 import type { Broker } from '../broker.js';
 import { TOPIC_CONFIGS } from '../topics/config-definitions.js';
@@ -7,12 +7,12 @@ import { listOf, validateConfigs, type ConfigValues } from '../topics/config-val
 import { api } from './api.js';
 import { repeated } from './duplicates.js';
 import { resultOf } from './error-code-of.js';
+import { errorFields } from './error-fields.js';
 
 const response = {
   throttleTimeMs: int32().or(0),
   responses: array({
-    errorCode: int16(),
-    errorMessage: string().nullable().or(null),
+    ...errorFields,
     resourceType: int8(),
     resourceName: string(),
   }),

@@ -9,6 +9,7 @@ import {
   string,
 } from '@millrace/kafka-protocol/grammar/types.js';
 import { api } from './api.js';
+import { errorFields } from './error-fields.js';
 
 const entity = array({
   entityType: string(),
@@ -31,8 +32,7 @@ export const describeClientQuotas = api({
   },
   response: {
     throttleTimeMs: int32().or(0),
-    errorCode: int16(),
-    errorMessage: string().nullable().or(null),
+    ...errorFields,
     entries: array({
       entity,
       values: array({ key: string(), value: float64() }),

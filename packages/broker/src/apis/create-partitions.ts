@@ -1,10 +1,11 @@
 import { ErrorCode, KafkaError } from '@millrace/kafka-protocol/error-codes.js';
 import type { Decoded } from '@millrace/kafka-protocol/grammar/field.js';
-import { array, bool, int16, int32, string } from '@millrace/kafka-protocol/grammar/types.js';
+import { array, bool, int32, string } from '@millrace/kafka-protocol/grammar/types.js';
 import type { Broker } from '../broker.js';
 import { api } from './api.js';
 import { repeated } from './duplicates.js';
 import { resultOf } from './error-code-of.js';
+import { errorFields } from './error-fields.js';
 
 const extension = {
   name: string(),
@@ -30,8 +31,7 @@ export const createPartitions = api({
     throttleTimeMs: int32().or(0),
     results: array({
       name: string(),
-      errorCode: int16(),
-      errorMessage: string().nullable().or(null),
+      ...errorFields,
     }),
   },
   async handle({ topics, validateOnly }, { broker }) {

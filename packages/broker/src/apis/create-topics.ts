@@ -15,6 +15,7 @@ import { describeTopicConfigs } from '../topics/describe-topic-configs.js';
 import { api } from './api.js';
 import { repeated } from './duplicates.js';
 import { errorCodeOf } from './error-code-of.js';
+import { errorFields } from './error-fields.js';
 
 const newTopic = {
   name: string(),
@@ -50,8 +51,7 @@ export const createTopics = api({
     topics: array({
       name: string(),
       topicId: uuid('7+').or(ZERO_UUID),
-      errorCode: int16(),
-      errorMessage: string().nullable().or(null),
+      ...errorFields,
       topicConfigErrorCode: int16('5+').tagged(0, '5+').or(0),
       numPartitions: int32('5+').or(-1),
       replicationFactor: int16('5+').or(-1),

@@ -1,6 +1,7 @@
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { describeGroupsApi } from '@millrace/kafka-protocol/messages/describe-groups.js';
 import type { Group } from '../groups/group.js';
+import { NOTHING } from '../no-bytes.js';
 import { api } from './api.js';
 import { firstOccurrence } from './duplicates.js';
 
@@ -27,8 +28,6 @@ export const describeGroups = api({
     };
   },
 });
-
-const NOTHING = Buffer.alloc(0);
 
 function describe(group: Group) {
   const isStable = group.state === 'Stable';

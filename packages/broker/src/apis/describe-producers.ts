@@ -1,7 +1,8 @@
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
-import { array, int16, int32, int64, string } from '@millrace/kafka-protocol/grammar/types.js';
+import { array, int32, int64, string } from '@millrace/kafka-protocol/grammar/types.js';
 import { api } from './api.js';
 import { firstOccurrence } from './duplicates.js';
+import { errorFields } from './error-fields.js';
 
 /** DescribeProducers: the idempotent producers that a partition remembers (KIP-664). */
 export const describeProducers = api({
@@ -21,8 +22,7 @@ export const describeProducers = api({
       name: string(),
       partitions: array({
         partitionIndex: int32(),
-        errorCode: int16(),
-        errorMessage: string().nullable().or(null),
+        ...errorFields,
         activeProducers: array({
           producerId: int64(),
           producerEpoch: int32(),

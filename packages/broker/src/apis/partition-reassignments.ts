@@ -2,6 +2,7 @@ import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { array, bool, int16, int32, string } from '@millrace/kafka-protocol/grammar/types.js';
 import type { Broker } from '../broker.js';
 import { api } from './api.js';
+import { errorFields } from './error-fields.js';
 
 /**
  * AlterPartitionReassignments: the cluster has one broker, so no replica can move. Like Apache
@@ -26,8 +27,7 @@ export const alterPartitionReassignments = api({
   response: {
     throttleTimeMs: int32().or(0),
     allowReplicationFactorChange: bool('1+').or(true),
-    errorCode: int16(),
-    errorMessage: string().nullable().or(null),
+    ...errorFields,
     responses: array({
       name: string(),
       partitions: array({
@@ -79,8 +79,7 @@ export const listPartitionReassignments = api({
   },
   response: {
     throttleTimeMs: int32().or(0),
-    errorCode: int16(),
-    errorMessage: string().nullable().or(null),
+    ...errorFields,
     topics: array({
       name: string(),
       partitions: array({

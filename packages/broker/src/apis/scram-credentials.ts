@@ -11,6 +11,7 @@ import type { ScramUser } from '../security/credentials.js';
 import type { ScramMechanism } from '../security/mechanism.js';
 import { api } from './api.js';
 import { firstOccurrence, repeated } from './duplicates.js';
+import { errorFields } from './error-fields.js';
 
 /** DescribeUserScramCredentials: lists the users that can log in with SCRAM (KIP-554). */
 export const describeUserScramCredentials = api({
@@ -21,12 +22,10 @@ export const describeUserScramCredentials = api({
   request: { users: array({ name: string() }).nullable() },
   response: {
     throttleTimeMs: int32().or(0),
-    errorCode: int16(),
-    errorMessage: string().nullable().or(null),
+    ...errorFields,
     results: array({
       user: string(),
-      errorCode: int16(),
-      errorMessage: string().nullable().or(null),
+      ...errorFields,
       credentialInfos: array({
         mechanism: int8(),
         iterations: int32(),

@@ -2,6 +2,7 @@ import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { endOffsetOf } from '@millrace/kafka-protocol/records/batches.js';
 import { errorCodeOf } from '../apis/error-code-of.js';
 import { periodicYield } from '../concurrency/periodic-yield.js';
+import { NOTHING } from '../no-bytes.js';
 import type { AbortedTransaction } from '../storage/log-types.js';
 import type { PartitionLog } from '../storage/partition-log.js';
 import { leaderEpochError } from './leader-epoch-error.js';
@@ -34,8 +35,6 @@ export interface PartitionRead {
   readonly abortedTransactions: readonly AbortedTransaction[] | null;
   readonly records: Buffer;
 }
-
-const NOTHING = Buffer.alloc(0);
 
 /**
  * Reads partitions in order, up to `maxBytes`. The first batch is complete, whatever its size.

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
+import { NOTHING } from '../no-bytes.js';
 import {
   commitError,
   generationError,
@@ -12,7 +13,6 @@ import { Member, type StoredGeneration } from './member.js';
 import {
   failedJoin,
   failedSync,
-  NOTHING,
   type GroupState,
   type JoinRequest,
   type JoinResult,

@@ -1,9 +1,9 @@
 import type { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
+import { NOTHING } from '../no-bytes.js';
 import { OBJECT_BYTES } from './group-memory.js';
 import {
   failedJoin,
   failedSync,
-  NOTHING,
   type JoinRequest,
   type JoinResult,
   type Protocol,

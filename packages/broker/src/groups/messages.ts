@@ -1,4 +1,5 @@
 import type { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
+import { NOTHING } from '../no-bytes.js';
 
 /** An assignment strategy that a member can follow, with its subscription, opaque to the broker. */
 export interface Protocol {
@@ -70,7 +71,6 @@ export type Reply<T> = (result: T) => void;
 export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
 
 /** The bytes of a missing assignment, or of missing metadata. */
-export const NOTHING = Buffer.alloc(0);
 
 /** The reply to a rejected join. */
 export function failedJoin(errorCode: ErrorCode, memberId: string): JoinResult {

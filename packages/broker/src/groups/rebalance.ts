@@ -1,8 +1,9 @@
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
+import { NOTHING } from '../no-bytes.js';
 import type { GroupView } from './admission.js';
 import type { GroupMemory } from './group-memory.js';
 import type { Member } from './member.js';
-import { failedSync, NOTHING, type GroupState } from './messages.js';
+import { failedSync, type GroupState } from './messages.js';
 import { PendingMembers } from './pending-members.js';
 import { joined } from './replies.js';
 import type { Timers } from './timers.js';

@@ -1,4 +1,5 @@
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
+import { NOTHING } from '../no-bytes.js';
 import type { ScramUser } from './credentials.js';
 import type { Exchange } from './exchange.js';
 import type { Peer } from './peer.js';
@@ -24,8 +25,6 @@ export interface TokenAnswer {
 
 /** How far a client has come; `token`: it has chosen a mechanism, and must send its tokens. */
 export type Stage = 'handshake' | 'token' | 'complete' | 'failed';
-
-const NOTHING = Buffer.alloc(0);
 
 /** The authentication of one connection. Without SASL, it is complete from the start. */
 export class Authentication {

@@ -1,9 +1,9 @@
+import { NOTHING } from '../no-bytes.js';
 import type { Exchange, Step } from './exchange.js';
 import type { Peer } from './peer.js';
 import { AuthenticationFailed } from './security.errors.js';
 import type { Users } from './users-file.js';
 
-const NOTHING = Buffer.alloc(0);
 /** The token stays in memory during the check. RFC 4616 allows names and passwords of 255 bytes. */
 const MAX_TOKEN_BYTES = 4_096;
 

@@ -1,29 +1,23 @@
+import { NamedError } from '../named-error.js';
+
 /**
  * A client failed to authenticate. The broker sends the message to the client, so it must not
  * reveal whether a user exists, or any secret.
  */
-export class AuthenticationFailed extends Error {
-  override readonly name = 'AuthenticationFailed';
-
+export class AuthenticationFailed extends NamedError {
   constructor(why: string) {
     super(`Authentication failed: ${why}`);
   }
 }
 
 /** Too many clients log in at the same time. They can try again. */
-export class TooManyLogins extends Error {
-  override readonly name = 'TooManyLogins';
-}
+export class TooManyLogins extends NamedError {}
 
 /** A client sent a request that requires authentication. */
-export class NotAuthenticated extends Error {
-  override readonly name = 'NotAuthenticated';
-}
+export class NotAuthenticated extends NamedError {}
 
 /** A user's entry is invalid. The message contains its position, never its content. */
-export class MalformedCredentials extends Error {
-  override readonly name = 'MalformedCredentials';
-
+export class MalformedCredentials extends NamedError {
   /** @param where such as `line 3` */
   constructor(where: string, why: string) {
     super(`${where}: ${why}`);
@@ -31,9 +25,7 @@ export class MalformedCredentials extends Error {
 }
 
 /** A users file is unreadable or invalid: `cause` is the system's error or MalformedCredentials. */
-export class UnusableUsersFile extends Error {
-  override readonly name = 'UnusableUsersFile';
-
+export class UnusableUsersFile extends NamedError {
   constructor(file: string, cause: unknown) {
     super(`users file ${file}: ${cause instanceof Error ? cause.message : String(cause)}`, {
       cause,
@@ -42,11 +34,7 @@ export class UnusableUsersFile extends Error {
 }
 
 /** The broker's certificate, its key or the client CA is not valid PEM, or they do not match. */
-export class UnusableCertificate extends Error {
-  override readonly name = 'UnusableCertificate';
-}
+export class UnusableCertificate extends NamedError {}
 
 /** A client failed the TLS handshake. */
-export class TlsHandshakeFailed extends Error {
-  override readonly name = 'TlsHandshakeFailed';
-}
+export class TlsHandshakeFailed extends NamedError {}

@@ -1,10 +1,9 @@
 import type { Socket } from 'node:net';
+import { NamedError } from '../named-error.js';
 import { NotAuthenticated } from '../security/security.errors.js';
 
 /** The broker closed a connection because there are too many. */
-export class TooManyConnections extends Error {
-  override readonly name = 'TooManyConnections';
-}
+export class TooManyConnections extends NamedError {}
 
 /** Limits for open connections. */
 export interface OpenConnectionsOptions {

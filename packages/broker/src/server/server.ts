@@ -3,6 +3,7 @@ import { createServer, type AddressInfo, type Server as NetServer, type Socket }
 import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import type { Address } from '../address.js';
 import type { Broker } from '../broker.js';
+import { NamedError } from '../named-error.js';
 import type { Sasl } from '../security/sasl.js';
 import { handshakeFailure, tlsOptions } from '../security/tls.js';
 import { Connection, type ConnectionMemory } from './connection.js';
@@ -27,9 +28,7 @@ export interface Listener extends Address {
 }
 
 /** A listener could not open. The broker runs without it, and tries again. */
-export class ListenerUnavailable extends Error {
-  override readonly name = 'ListenerUnavailable';
-
+export class ListenerUnavailable extends NamedError {
   constructor(cause: unknown) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     super(`it stays closed until this is mended: ${reason}`, { cause });

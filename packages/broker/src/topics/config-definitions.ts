@@ -12,7 +12,7 @@ export interface ConfigDefinition {
   readonly oneOf?: readonly string[];
 }
 
-const MAX_INT = 2_147_483_647;
+export const MAX_INT = 2_147_483_647;
 const MAX_LONG_TEXT = '9223372036854775807';
 const WEEK_MS = '604800000';
 

@@ -1,10 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { ignoreMissing } from '../ignore-missing.js';
+import { NamedError } from '../named-error.js';
 
 /** A small file in the data directory has unexpected content. */
-export class DamagedFile extends Error {
-  override readonly name = 'DamagedFile';
-
+export class DamagedFile extends NamedError {
   constructor(
     readonly file: string,
     options?: ErrorOptions,

@@ -1,5 +1,6 @@
 import { lstat, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { NamedError } from '../named-error.js';
 import { nodeFiles } from '../storage/files.js';
 import { readJsonFile } from './damaged-file.js';
 import type { TopicRecord } from './topic.js';
@@ -8,9 +9,7 @@ import { writeFileAtomically } from './write-file-atomically.js';
 const RECORD = 'topic.json';
 
 /** Two directories contain a topic with the same name. Only the operator can choose one. */
-export class TopicKeptTwice extends Error {
-  override readonly name = 'TopicKeptTwice';
-
+export class TopicKeptTwice extends NamedError {
   constructor(
     readonly topic: string,
     readonly directories: readonly string[],
@@ -23,9 +22,7 @@ export class TopicKeptTwice extends Error {
 }
 
 /** A directory contains a topic whose id names another directory. It is a copy, or was renamed. */
-export class TopicMisplaced extends Error {
-  override readonly name = 'TopicMisplaced';
-
+export class TopicMisplaced extends NamedError {
   constructor(
     readonly topic: string,
     readonly directory: string,

@@ -356,10 +356,7 @@ export class TransactionCoordinator {
   }
 
   private async runExclusively<T>(transactionalId: string, work: () => Promise<T>): Promise<T> {
-    let queue = this.queues.get(transactionalId);
-    if (queue === undefined) {
-      this.queues.set(transactionalId, (queue = { serial: new Serial(), waiting: 0 }));
-    }
+    const queue = this.queues.getOrInsert(transactionalId, { serial: new Serial(), waiting: 0 });
     queue.waiting += 1;
     try {
       return await queue.serial.run(work);

@@ -160,9 +160,10 @@ export const hasPartition = (
   topic: string,
   partition: number,
 ): boolean => {
-  let known = partitionKeys.get(partitions);
-  if (known === undefined)
-    partitionKeys.set(partitions, (known = new Set(partitions.map(partitionKeyOf))));
+  const known = partitionKeys.getOrInsertComputed(
+    partitions,
+    (all) => new Set(all.map(partitionKeyOf)),
+  );
   return known.has(partitionKeyOf({ topic, partition }));
 };
 

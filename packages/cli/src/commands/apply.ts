@@ -1,15 +1,15 @@
 import { stringify } from '@millrace/client';
-import type { Command } from 'commander';
 
 import type { Change, Difference } from '../apply/change.js';
 import { parseDefinitions, type DefinitionsFile } from '../apply/definitions-file.js';
 import { makeChange, readState, rejectionsOf } from '../apply/installation.js';
 import { plan, withRejections, type Permissions } from '../apply/plan.js';
 import { lowerRetentions } from '../apply/retention.js';
+import type { Command } from '../command.js';
 import { codeOf, Failure, failureOf } from '../failure.js';
 import { readInput } from '../input-file.js';
 import type { Session } from '../session.js';
-import { counted, examples, printable } from '../text.js';
+import { counted, printable } from '../text.js';
 
 interface ApplyOptions extends Permissions {
   readonly file: string;
@@ -37,10 +37,7 @@ export function addApply(program: Command, session: () => Session): void {
       'confirm a change that breaks a publisher, or drops scheduled or unwritten events',
     )
     .option('--allow-reorder', 'confirm that more partitions break the order by key')
-    .addHelpText(
-      'after',
-      examples('apply -f millrace.yaml --dry-run', 'apply -f millrace.yaml --prune'),
-    )
+    .examples('apply -f millrace.yaml --dry-run', 'apply -f millrace.yaml --prune')
     .action((options) => apply(session(), options));
 }
 

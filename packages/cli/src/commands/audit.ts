@@ -1,8 +1,7 @@
 import type { components } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import type { Session } from '../session.js';
-import { examples } from '../text.js';
 import { duration } from '../values.js';
 
 interface AuditOptions {
@@ -28,7 +27,7 @@ export function addAudit(program: Command, session: () => Session): void {
     .option('--person <name>', 'only what this person has done')
     .option('--subject <id>', 'only about this key, topic, subscription or job')
     .option('--tenant <tenant>', "only about this tenant's subjects")
-    .addHelpText('after', examples('audit --subject billing', 'audit --key-id deploy --last 30d'))
+    .examples('audit --subject billing', 'audit --key-id deploy --last 30d')
     .action((options) => list(session(), options));
 }
 

@@ -1,10 +1,9 @@
-import type { Command } from 'commander';
-
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import type { Host } from '../host.js';
 import type { BackupCommands, BackupOutcome, BackupProgress } from '../server.js';
 import type { GlobalOptions } from '../session.js';
-import { examples, size } from '../text.js';
+import { size } from '../text.js';
 import { notEmpty, refuseOptionsOfClients } from './serve.js';
 
 const PROGRESS_MS = 2_000;
@@ -70,10 +69,7 @@ export function addBackup(program: Command, host: Host): void {
     )
     .option(DATA_DIR, 'what to copy (default: MILLRACE_DATA_DIR, else .millrace)', notEmpty)
     .configureHelp({ showGlobalOptions: false })
-    .addHelpText(
-      'after',
-      examples('backup millrace.tar.gz', 'backup /mnt/backups --data-dir /var/lib/millrace --json'),
-    )
+    .examples('backup millrace.tar.gz', 'backup /mnt/backups --data-dir /var/lib/millrace --json')
     .action((target: string, options: Options) => run('backUp', target, options));
 
   program
@@ -86,7 +82,7 @@ export function addBackup(program: Command, host: Host): void {
     .option(DATA_DIR, 'where to unpack it (default: MILLRACE_DATA_DIR, else .millrace)', notEmpty)
     .option('--check', 'only check the archive')
     .configureHelp({ showGlobalOptions: false })
-    .addHelpText('after', examples('restore millrace.tar.gz', 'restore millrace.tar.gz --check'))
+    .examples('restore millrace.tar.gz', 'restore millrace.tar.gz --check')
     .action((file: string, options: Options) =>
       run(options.check ? 'check' : 'restore', file, options),
     );

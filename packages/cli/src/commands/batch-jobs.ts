@@ -1,10 +1,10 @@
 import type { components } from '@millrace/client';
-import type { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import type { Session } from '../session.js';
-import { counted, examples, facts } from '../text.js';
+import { counted, facts } from '../text.js';
 
 type Job = components['schemas']['BatchJobView'];
 
@@ -17,10 +17,7 @@ export function addBatchJobs(program: Command, session: () => Session): void {
     .command('batch-jobs')
     .summary('follow, retry or cancel work on a range of a topic')
     .description('A batch job cuts a range of a topic into slices, for your code or for an export.')
-    .addHelpText(
-      'after',
-      examples('batch-jobs --status running', 'batch-jobs show revenue --wait'),
-    );
+    .examples('batch-jobs --status running', 'batch-jobs show revenue --wait');
   jobs
     .command('list', { isDefault: true })
     .description('list the batch jobs with their progress')

@@ -1,8 +1,8 @@
 import type { ResponseOf } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import type { Session } from '../session.js';
-import { examples, facts, printable, size, table } from '../text.js';
+import { facts, printable, size, table } from '../text.js';
 import { atLeast } from '../values.js';
 
 type Cluster = ResponseOf<'GET', '/v1/cluster'>;
@@ -17,13 +17,10 @@ export function addCluster(program: Command, session: () => Session): void {
     .description(
       'Brokers store the partitions. One broker leads each partition, and followers copy it. The active controller chooses the leaders. These commands need a key with the scope admin.',
     )
-    .addHelpText(
-      'after',
-      examples(
-        'cluster',
-        'cluster partitions orders',
-        'cluster topics --sort sizeBytes --order desc',
-      ),
+    .examples(
+      'cluster',
+      'cluster partitions orders',
+      'cluster topics --sort sizeBytes --order desc',
     );
   const sorted = (name: string, description: string, columns: string) =>
     cluster

@@ -1,7 +1,6 @@
-import type { Command } from 'commander';
-
+import type { Command } from '../command.js';
 import type { Session } from '../session.js';
-import { counted, examples, table } from '../text.js';
+import { counted, table } from '../text.js';
 
 /** Adds `millrace confirm-restore`. */
 export function addConfirmRestore(program: Command, session: () => Session): void {
@@ -12,7 +11,7 @@ export function addConfirmRestore(program: Command, session: () => Session): voi
       'A restore brings back keys that you revoked after the backup, and subscriptions that you deleted. So its keys may only publish, and its webhooks and batch subscriptions send nothing, until you confirm them. This needs the admin key.',
     )
     .option('--yes', 'release all of them (default: only list them)')
-    .addHelpText('after', examples('confirm-restore', 'confirm-restore --yes'))
+    .examples('confirm-restore', 'confirm-restore --yes')
     .action(({ yes }) => confirm(session(), yes));
 }
 

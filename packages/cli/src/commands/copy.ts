@@ -1,9 +1,8 @@
 import { findDevServer, Millrace } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import type { Session } from '../session.js';
-import { examples } from '../text.js';
 import { atLeast } from '../values.js';
 
 interface Position {
@@ -23,7 +22,7 @@ export function addCopy(program: Command, session: () => Session): void {
     .argument('<topic>')
     .argument('<partition>', undefined, atLeast(0))
     .argument('<offset>', undefined, atLeast(0))
-    .addHelpText('after', examples('copy orders 0 168 --url https://millrace.example.com'))
+    .examples('copy orders 0 168 --url https://millrace.example.com')
     .action((topic, partition, offset) => copy(session(), { topic, partition, offset }));
 }
 

@@ -1,8 +1,8 @@
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 
+import type { Command } from '../command.js';
 import { codeOf, Failure, unless } from '../failure.js';
 import type { Session } from '../session.js';
-import { examples } from '../text.js';
 import {
   filterOf,
   filterOption,
@@ -100,15 +100,12 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
     .option('--files <url>', 'batch: the destination, such as file:lake or s3://bucket/prefix')
     .option('--format <format>', 'batch: the format of the files, parquet (default) or ndjson')
     .option('--settings <json>', 'other fields of the queue, webhook or batch', jsonObject)
-    .addHelpText(
-      'after',
-      examples(
-        'subscriptions create live --topic orders --kind stream',
-        'subscriptions create payments --topic orders --kind queue --ordering key',
-        `subscriptions create exports --topic exports --kind queue --settings '{"perTenant":{"concurrency":2}}'`,
-        'subscriptions create mail --topic orders --kind webhook --endpoint https://example.com/hook',
-        'subscriptions create lake --topic orders --kind batch --files file:lake --start earliest',
-      ),
+    .examples(
+      'subscriptions create live --topic orders --kind stream',
+      'subscriptions create payments --topic orders --kind queue --ordering key',
+      `subscriptions create exports --topic exports --kind queue --settings '{"perTenant":{"concurrency":2}}'`,
+      'subscriptions create mail --topic orders --kind webhook --endpoint https://example.com/hook',
+      'subscriptions create lake --topic orders --kind batch --files file:lake --start earliest',
     )
     .action((id, options) => create(session(), id, options));
 }

@@ -1,5 +1,4 @@
-import type { Command } from 'commander';
-
+import type { Command } from '../command.js';
 import { Failure, unless } from '../failure.js';
 import { finish } from '../operation.js';
 import {
@@ -13,7 +12,7 @@ import {
 } from '../record-name.js';
 import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
-import { examples, facts, printableLines } from '../text.js';
+import { facts, printableLines } from '../text.js';
 
 const PATH = '/v1/subscriptions/{id}/dead-letters';
 /** Millrace's limit for one request. */
@@ -30,13 +29,10 @@ export function addDeadLetters(program: Command, session: () => Session): void {
     .description(
       `An event of a queue or webhook becomes a dead letter when it has used up its attempts. Read its last error, fix the cause, and retry it. Name one by ${NAME_FORMS}.`,
     )
-    .addHelpText(
-      'after',
-      examples(
-        'dead-letters list mail',
-        'dead-letters retry mail --wait',
-        'dead-letters retry billing.orders 1042',
-      ),
+    .examples(
+      'dead-letters list mail',
+      'dead-letters retry mail --wait',
+      'dead-letters retry billing.orders 1042',
     );
   deadLetters
     .command('list <subscription>')

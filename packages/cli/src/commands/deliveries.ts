@@ -1,10 +1,11 @@
 import type { components } from '@millrace/client';
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 
+import type { Command } from '../command.js';
 import { codeOf } from '../failure.js';
 import { isMessageId, NAME_FORMS, noMatch, recordsNamed, type Place } from '../record-name.js';
 import type { Session } from '../session.js';
-import { examples, facts, printable, printableLines, stateText } from '../text.js';
+import { facts, printable, printableLines, stateText } from '../text.js';
 import { atLeast, duration } from '../values.js';
 
 type Attempt = components['schemas']['AttemptView'];
@@ -28,13 +29,10 @@ export function addDeliveries(program: Command, session: () => Session): void {
     .command('deliveries')
     .summary('find out what was sent to whom, and with which result')
     .description("Shows a webhook's deliveries. An attempt appears a few seconds after it ends.")
-    .addHelpText(
-      'after',
-      examples(
-        'deliveries list mail --state dead',
-        'deliveries attempts --tenant acme --event-id order-1042',
-        'deliveries show mail order-1042',
-      ),
+    .examples(
+      'deliveries list mail --state dead',
+      'deliveries attempts --tenant acme --event-id order-1042',
+      'deliveries show mail order-1042',
     );
   deliveries
     .command('list <webhook>')

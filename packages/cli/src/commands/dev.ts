@@ -1,5 +1,5 @@
 import { findDevServer, Millrace } from '@millrace/client';
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 import { fork, type ChildProcess } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
@@ -8,6 +8,7 @@ import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
+import type { Command } from '../command.js';
 import {
   advertising,
   envFile,
@@ -22,7 +23,6 @@ import { Failure, failureOf } from '../failure.js';
 import type { Host } from '../host.js';
 import { findServer } from '../server.js';
 import { Session } from '../session.js';
-import { examples } from '../text.js';
 import { addSettings, refuseOptionsOfClients } from './serve.js';
 
 /** `findDevServer` reads it. */
@@ -48,10 +48,7 @@ export function addDev(program: Command, host: Host): void {
       ).conflicts('link'),
     )
     .configureHelp({ showGlobalOptions: false })
-    .addHelpText(
-      'after',
-      examples('dev', 'dev --port 8090', 'dev --advertise kafka', 'dev --link'),
-    );
+    .examples('dev', 'dev --port 8090', 'dev --advertise kafka', 'dev --link');
   const variables = addSettings(command, /^--(host|port|data-dir|kafka-port|files-dir) /);
   command.action(async ({ link, advertise }) => {
     refuseOptionsOfClients(program, 'dev');

@@ -1,13 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { MillraceError } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import { envFile } from '../dev/environment.js';
 import { codeOf, Failure, failureOf } from '../failure.js';
 import type { Session } from '../session.js';
-import { counted, examples } from '../text.js';
-import { checkSignIn } from './doctor-sign-in.js';
+import { counted } from '../text.js';
 
 /** The header `Date` has whole seconds, so a small difference means nothing. */
 const TOLERANCE_MS = 5_000;
@@ -43,10 +42,7 @@ export function addDoctor(program: Command, session: () => Session): void {
       "Checks that Millrace answers, that its parts are ready, that it accepts your key, and that its clock agrees with this machine's. With an admin key, it also names the permissions that Millrace lacks in Kafka, and says how long payloads can stay. It changes nothing.",
     )
     .option('--kafka', 'only check that Millrace could start on the Kafka in KAFKA_BROKERS')
-    .addHelpText(
-      'after',
-      examples('doctor', 'doctor --kafka', 'doctor --url https://example.com/millrace --json'),
-    )
+    .examples('doctor', 'doctor --kafka', 'doctor --url https://example.com/millrace --json')
     .action(({ kafka }) => (kafka ? checkKafka : doctor)(session()));
 }
 
@@ -142,6 +138,27 @@ async function checkClock({ host, url, signal, patience }: Session): Promise<Che
   return { name: 'clock', ok: false, detail };
 }
 
+/**
+ * The result of a check whose request has failed.
+ * @param hidden what to say if the key may not ask, or the module does not run; default: nothing
+ */
+function unanswered(name: string, error: unknown, hidden?: string): readonly Check[] {
+  if (!(error instanceof MillraceError)) throw error;
+  if (error.status !== 403 && error.status !== 404)
+    return [{ name, ok: false, detail: failureOf(error).message }];
+  return hidden ? [{ name, ok: true, detail: hidden }] : [];
+}
+
+const needsAdmin = (module: string): string =>
+  `Not checked: this needs an admin key, and the module \`${module}\`.`;
+
+/** Lets the server try its identity provider. There is no check without one, or without `admin`. */
+const checkSignIn = (session: Session): Promise<readonly Check[]> =>
+  session.request('GET', '/v1/sign-in/check', { retry: false }).then(
+    (check) => [{ name: 'sign-in', ...check }],
+    (error: unknown) => unanswered('sign-in', error),
+  );
+
 /** One check for each missing permission. */
 async function checkPermissions(session: Session): Promise<readonly Check[]> {
   const name = 'permissions';
@@ -163,11 +180,7 @@ async function checkPermissions(session: Session): Promise<readonly Check[]> {
       ];
     return checks.length > 0 ? checks : [{ name, ok: true, detail: 'Kafka grants all of them.' }];
   } catch (error) {
-    if (!(error instanceof MillraceError)) throw error;
-    if (error.status !== 403 && error.status !== 404)
-      return [{ name, ok: false, detail: failureOf(error).message }];
-    const detail = 'Not checked: this needs an admin key, and the module `cluster`.';
-    return [{ name, ok: true, detail }];
+    return unanswered(name, error, needsAdmin('cluster'));
   }
 }
 
@@ -183,9 +196,7 @@ async function checkKeys(session: Session): Promise<readonly Check[]> {
       cursor = page.nextCursor ?? undefined;
     } while (cursor !== undefined);
   } catch (error) {
-    if (!(error instanceof MillraceError)) throw error;
-    const isHidden = error.status === 403 || error.status === 404;
-    return isHidden ? [] : [{ name, ok: false, detail: failureOf(error).message }];
+    return unanswered(name, error);
   }
   const detail = `These are limited to subscriptions, but may publish to other topics too: ${ids.join(', ')}. Replace them with new keys.`;
   return ids.length === 0 ? [] : [{ name, ok: true, detail }];
@@ -193,7 +204,7 @@ async function checkKeys(session: Session): Promise<readonly Check[]> {
 
 /** A place without a limit is no failure, because that is the default. */
 async function checkRetention(session: Session): Promise<readonly Check[]> {
-  const said = (detail: string, ok = true): Check => ({ name: 'retention', ok, detail });
+  const said = (detail: string): Check => ({ name: 'retention', ok: true, detail });
   try {
     const { longest, unbounded } = await session.request('GET', '/v1/activity/retention', {
       retry: false,
@@ -204,10 +215,7 @@ async function checkRetention(session: Session): Promise<readonly Check[]> {
       ...unbounded.map((place) => said(`No limit: ${place}.`)),
     ];
   } catch (error) {
-    if (!(error instanceof MillraceError)) throw error;
-    if (error.status !== 403 && error.status !== 404)
-      return [said(failureOf(error).message, false)];
-    return [said('Not checked: this needs an admin key, and the module `activity`.')];
+    return unanswered('retention', error, needsAdmin('activity'));
   }
 }
 

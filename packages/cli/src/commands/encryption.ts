@@ -1,10 +1,10 @@
 import type { ResponseOf } from '@millrace/client';
-import type { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import type { Session } from '../session.js';
-import { examples, printable, table } from '../text.js';
+import { printable, table } from '../text.js';
 
 type Encryption = ResponseOf<'GET', '/v1/encryption'>;
 
@@ -20,7 +20,7 @@ export function addEncryption(program: Command, session: () => Session): void {
     .description(
       'Restart each process with the keys OLD,NEW, then with NEW,OLD. Then reencrypt, until the old key may go. These commands need the scope admin.',
     )
-    .addHelpText('after', examples('encryption status', 'encryption reencrypt'));
+    .examples('encryption status', 'encryption reencrypt');
   encryption
     .command('status', { isDefault: true })
     .description("show each process's keys, and what to do next")

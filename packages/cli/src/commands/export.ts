@@ -1,11 +1,10 @@
-import type { Command } from 'commander';
 import { appendFileSync, lstatSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import { Reading, withSelection, type Selection } from '../reading.js';
 import type { Session } from '../session.js';
-import { examples } from '../text.js';
 
 /** Adds `millrace export`. */
 export function addExport(program: Command, session: () => Session): void {
@@ -18,12 +17,9 @@ export function addExport(program: Command, session: () => Session): void {
       '-o, --output <file>',
       'a file, which appears when the export has reached its end; - for standard output',
     )
-    .addHelpText(
-      'after',
-      examples(
-        'export orders --from 2026-03-01 --to 2026-03-02 -o march-1.ndjson',
-        'export orders --type order.paid | gzip > paid.ndjson.gz',
-      ),
+    .examples(
+      'export orders --from 2026-03-01 --to 2026-03-02 -o march-1.ndjson',
+      'export orders --type order.paid | gzip > paid.ndjson.gz',
     )
     .action((topic, options) => exportRange(session(), topic, options));
 }

@@ -1,9 +1,7 @@
-import type { Command } from 'commander';
-
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
-import { examples } from '../text.js';
 import { atLeast } from '../values.js';
 
 interface FindOptions {
@@ -26,7 +24,7 @@ export function addFind(program: Command, session: () => Session): void {
     .option('--topic <topic>', 'only this topic')
     .option('--tenant <tenant>', 'only this tenant')
     .option('--limit <count>', 'the maximum number to show', atLeast(1), 50)
-    .addHelpText('after', examples('find order-1042'))
+    .examples('find order-1042')
     .action((text, options) => find(session(), text, options));
 }
 

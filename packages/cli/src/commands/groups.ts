@@ -1,8 +1,8 @@
 import type { ResponseOf } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import type { Session } from '../session.js';
-import { examples, facts, printable, table } from '../text.js';
+import { facts, printable, table } from '../text.js';
 import { atLeast } from '../values.js';
 
 type Line = ResponseOf<'GET', typeof DELIVERIES>['groups'][number];
@@ -20,15 +20,12 @@ export function addGroups(program: Command, session: () => Session): void {
     .description(
       'Shows the Kafka consumer groups of registered topics. An admin key sees all groups.',
     )
-    .addHelpText(
-      'after',
-      examples(
-        'groups',
-        'groups list --topic orders',
-        'groups show billing',
-        'groups event orders 0 168',
-        "groups mute 'preview-*'",
-      ),
+    .examples(
+      'groups',
+      'groups list --topic orders',
+      'groups show billing',
+      'groups event orders 0 168',
+      "groups mute 'preview-*'",
     );
   groups
     .command('list', { isDefault: true })

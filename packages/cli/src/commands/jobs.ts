@@ -1,12 +1,12 @@
 import { stringify, MillraceError, type components } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import { codeOf, Failure, failureOf, unless } from '../failure.js';
 import { ambiguous, isMessageId, NAME_FORMS, noMatch, placeOf } from '../record-name.js';
 import { atLeast } from '../values.js';
 import { keyCellOf } from '../payload.js';
 import { entriesOf, pagesOf, type Session } from '../session.js';
-import { examples, facts, printable, printableLines, stateText } from '../text.js';
+import { facts, printable, printableLines, stateText } from '../text.js';
 
 const LIST = '/v1/queues/{id}/jobs';
 const PATH = `${LIST}/{jobId}` as const;
@@ -28,10 +28,7 @@ export function addJobs(program: Command, session: () => Session): void {
     .command('jobs')
     .summary('list the jobs of a queue, or find, cancel or reject one')
     .description(`Name a job by ${NAME_FORMS}.`)
-    .addHelpText(
-      'after',
-      examples('jobs show exports export-7 --tenant acme', 'jobs reject billing.orders 0:41'),
-    );
+    .examples('jobs show exports export-7 --tenant acme', 'jobs reject billing.orders 0:41');
   jobs
     .command('list <queue>')
     .description('list the jobs, without leasing them')

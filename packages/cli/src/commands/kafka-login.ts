@@ -1,8 +1,6 @@
-import type { Command } from 'commander';
-
+import type { Command } from '../command.js';
 import type { Host } from '../host.js';
 import type { GlobalOptions } from '../session.js';
-import { examples } from '../text.js';
 import { DATA_DIR } from './backup.js';
 import { notEmpty, refuseOptionsOfClients } from './serve.js';
 
@@ -16,7 +14,7 @@ export function addKafkaLogin(program: Command, host: Host): void {
     )
     .option(DATA_DIR, "Millrace's data (default: MILLRACE_DATA_DIR, else .millrace)", notEmpty)
     .configureHelp({ showGlobalOptions: false })
-    .addHelpText('after', examples('kafka-login', 'kafka-login --json'))
+    .examples('kafka-login', 'kafka-login --json')
     .action(async (options: { readonly dataDir?: string }) => {
       refuseOptionsOfClients(program, 'kafka-login', ['--json']);
       const login = await (await host.backups()).kafkaLogin(options);

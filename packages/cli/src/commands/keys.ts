@@ -1,7 +1,8 @@
-import { InvalidArgumentError, type Command } from 'commander';
+import { InvalidArgumentError } from 'commander';
 
+import type { Command } from '../command.js';
 import type { Session } from '../session.js';
-import { examples, facts } from '../text.js';
+import { facts } from '../text.js';
 import { futureTime } from '../values.js';
 
 const PATH = '/v1/keys/{id}';
@@ -47,10 +48,7 @@ export function addKeys(program: Command, session: () => Session): void {
     .description(
       'Give each program a key with only the rights that it needs. These commands need the scope admin.',
     )
-    .addHelpText(
-      'after',
-      examples('keys create shop --scopes publish --topics orders --expires 90d', 'keys show shop'),
-    );
+    .examples('keys create shop --scopes publish --topics orders --expires 90d', 'keys show shop');
   keys
     .command('list', { isDefault: true })
     .description('list the keys, with their expiry and last use')

@@ -1,16 +1,16 @@
 import type { StoredMessage } from '@millrace/client';
-import type { Command } from 'commander';
 import { request as http } from 'node:http';
 import { request as https } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Webhook } from 'standardwebhooks';
 
+import type { Command } from '../command.js';
 import { codeOf, Failure } from '../failure.js';
 import { webhookBodyOf } from '../payload.js';
 import { Reading, withSelection, type Selection } from '../reading.js';
 import { listenSecret } from '../secrets.js';
 import type { Session } from '../session.js';
-import { examples, printable } from '../text.js';
+import { printable } from '../text.js';
 import { httpUrl } from '../values.js';
 
 const ANSWER_MS = 30_000;
@@ -29,12 +29,9 @@ export function addListen(program: Command, session: () => Session): void {
     )
     .option('--forward <url>', "your receiver's address", httpUrl)
     .option('--print-secret', 'print the signing secret and end')
-    .addHelpText(
-      'after',
-      examples(
-        'listen --print-secret',
-        'listen orders --forward http://localhost:3000/hook --from 10m',
-      ),
+    .examples(
+      'listen --print-secret',
+      'listen orders --forward http://localhost:3000/hook --from 10m',
     )
     .action((topic, options) => listen(session(), topic, options));
 }

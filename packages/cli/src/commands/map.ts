@@ -1,8 +1,8 @@
 import type { ResponseOf } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import type { Session } from '../session.js';
-import { examples, printable } from '../text.js';
+import { printable } from '../text.js';
 
 type SystemMap = ResponseOf<'GET', '/v1/activity/map'>;
 type MapNode = SystemMap['nodes'][number];
@@ -17,7 +17,7 @@ export function addMap(program: Command, session: () => Session): void {
     .description(
       'Prints a Mermaid flowchart. A dotted arrow is learnt from recent events, which name their publisher.',
     )
-    .addHelpText('after', examples('map > system.mmd', 'map --json'))
+    .examples('map > system.mmd', 'map --json')
     .action(() => show(session()));
 }
 

@@ -1,10 +1,8 @@
-import type { Command } from 'commander';
-
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import type { Host } from '../host.js';
 import type { MigrateOptions } from '../server.js';
 import type { GlobalOptions } from '../session.js';
-import { examples } from '../text.js';
 import { DATA_DIR, reporterOf } from './backup.js';
 import { notEmpty, refuseOptionsOfClients } from './serve.js';
 
@@ -42,12 +40,9 @@ export function addMigrate(program: Command, host: Host): void {
     .option(DATA_DIR, 'what to move (default: MILLRACE_DATA_DIR, else .millrace)', notEmpty)
     .option('--dry-run', 'only check rights, versions and names')
     .configureHelp({ showGlobalOptions: false })
-    .addHelpText(
-      'after',
-      examples(
-        'migrate --kafka kafka-1:9092 --database postgres://millrace@db/millrace --dry-run',
-        'migrate --kafka kafka-1:9092,kafka-2:9092',
-      ),
+    .examples(
+      'migrate --kafka kafka-1:9092 --database postgres://millrace@db/millrace --dry-run',
+      'migrate --kafka kafka-1:9092,kafka-2:9092',
     )
     .action(run);
 }

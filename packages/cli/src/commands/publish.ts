@@ -7,14 +7,15 @@ import type {
   WaitOptions,
 } from '@millrace/client';
 import { stringify } from '@millrace/client';
-import type { Command } from 'commander';
 import { addAbortSignal } from 'node:stream';
+
+import type { Command } from '../command.js';
 import { eventOfExport, isExported } from '../exported-event.js';
 
 import { Failure } from '../failure.js';
 import { textOf } from '../input-file.js';
 import type { Session } from '../session.js';
-import { counted, examples, stateText } from '../text.js';
+import { counted, stateText } from '../text.js';
 import { topicsOf } from '../topics-of.js';
 import { atOption, duration, inOption, timingOf } from '../values.js';
 
@@ -50,14 +51,11 @@ export function addPublish(program: Command, session: () => Session): void {
     .option('--wait', 'wait until all matching subscriptions have finished it, and print how')
     .option('--wait-for <ids>', 'like --wait, for these subscriptions: mail,invoices')
     .option('--wait-timeout <duration>', 'like --wait, with this limit (default: 30s)', duration)
-    .addHelpText(
-      'after',
-      examples(
-        `publish orders '{"total":25}' --type order.placed --key order-7`,
-        `publish trials '{"user":7}' --type trial.ended --id trial-7 --in 30d`,
-        `publish orders '{"total":25}' --wait`,
-        'publish orders < payloads.ndjson',
-      ),
+    .examples(
+      `publish orders '{"total":25}' --type order.placed --key order-7`,
+      `publish trials '{"user":7}' --type trial.ended --id trial-7 --in 30d`,
+      `publish orders '{"total":25}' --wait`,
+      'publish orders < payloads.ndjson',
     )
     .action((topic, json, { wait, waitFor, waitTimeout, ...options }) => {
       const { delay, idempotencyKey, replace, at, in: after, ...attributes } = options;

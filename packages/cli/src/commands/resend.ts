@@ -1,10 +1,10 @@
 import type { components } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import { finish } from '../operation.js';
 import type { Session } from '../session.js';
-import { counted, examples, table } from '../text.js';
+import { counted, table } from '../text.js';
 import { POSITION_FORMS, position, type Position } from '../values.js';
 
 /** Adds `millrace resend`. */
@@ -20,7 +20,7 @@ export function addResend(program: Command, session: () => Session): void {
     .option('--topic <topic>', 'the topic, for a webhook that has several')
     .option('--dry-run', 'count the events, and name the consumers downstream')
     .option('--confirm <confirmation>', 'resend exactly the range of a dry run')
-    .addHelpText('after', examples('resend billing --from 2026-03-01 --to 2026-03-02 --dry-run'))
+    .examples('resend billing --from 2026-03-01 --to 2026-03-02 --dry-run')
     .action((id, options) => resend(session(), id, options));
 }
 

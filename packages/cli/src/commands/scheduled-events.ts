@@ -1,8 +1,9 @@
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 
+import type { Command } from '../command.js';
 import { codeOf, Failure } from '../failure.js';
 import type { Session } from '../session.js';
-import { examples, facts } from '../text.js';
+import { facts } from '../text.js';
 import { atOption, inOption, timingOf, type TimeOptions } from '../values.js';
 
 const LIST = '/v1/topics/{topic}/scheduled-events';
@@ -34,13 +35,10 @@ export function addScheduledEvents(program: Command, session: () => Session): vo
     .description(
       '`millrace publish` with --at or --in schedules an event. You can move or cancel it until its time. An event that cannot be published then stays in the list as failed.',
     )
-    .addHelpText(
-      'after',
-      examples(
-        'scheduled-events list trials',
-        'scheduled-events move trials trial-7 --in 7d',
-        'scheduled-events cancel trials trial-7',
-      ),
+    .examples(
+      'scheduled-events list trials',
+      'scheduled-events move trials trial-7 --in 7d',
+      'scheduled-events cancel trials trial-7',
     );
   events
     .command('list <topic>')

@@ -1,8 +1,9 @@
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 
+import type { Command } from '../command.js';
 import { unless } from '../failure.js';
 import type { Session } from '../session.js';
-import { examples, facts } from '../text.js';
+import { facts } from '../text.js';
 import { atLeast, jsonValue } from '../values.js';
 
 const PATH = '/v1/schedules/{id}';
@@ -39,12 +40,9 @@ export function addSchedules(program: Command, session: () => Session): void {
     .description(
       'A schedule publishes its event at each time that its cron expression names, or at an interval. Each run has an id of its own.',
     )
-    .addHelpText(
-      'after',
-      examples(
-        `schedules create sales '{"report":"sales"}' --topic reports --cron '0 9 * * MON-FRI' --timezone Europe/Berlin`,
-        'schedules show sales',
-      ),
+    .examples(
+      `schedules create sales '{"report":"sales"}' --topic reports --cron '0 9 * * MON-FRI' --timezone Europe/Berlin`,
+      'schedules show sales',
     );
   schedules
     .command('list', { isDefault: true })

@@ -1,9 +1,8 @@
-import type { Command } from 'commander';
-
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import { finish } from '../operation.js';
 import type { Session } from '../session.js';
-import { examples, table } from '../text.js';
+import { table } from '../text.js';
 import { POSITION_FORMS, position, type Position } from '../values.js';
 
 /** Adds `millrace seek`. */
@@ -18,7 +17,7 @@ export function addSeek(program: Command, session: () => Session): void {
     .option('--topic <topic>', 'the topic in which a webhook with several topics moves')
     .option('--dry-run', 'show the offsets without moving')
     .option('--confirm <confirmation>', 'move to exactly the offsets of a dry run')
-    .addHelpText('after', examples('seek mail --to 2h --dry-run', 'seek reports --to earliest'))
+    .examples('seek mail --to 2h --dry-run', 'seek reports --to earliest')
     .action((id, options) => seek(session(), id, options));
 }
 

@@ -1,8 +1,8 @@
-import { InvalidArgumentError, Option, type Command } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import type { Host } from '../host.js';
-import { examples } from '../text.js';
 
 /** Each option only sets a variable, which the server checks. Secrets have no option. */
 const SETTINGS = [
@@ -36,7 +36,7 @@ export function addServe(program: Command, host: Host): void {
       'Starts Millrace and its console, with an embedded Postgres unless DATABASE_URL is set, and an embedded broker unless KAFKA_BROKERS is set. An option wins over its variable, and a variable over the file .env. Ctrl-C or SIGTERM drains and ends it.',
     )
     .configureHelp({ showGlobalOptions: false })
-    .addHelpText('after', examples('serve', 'serve --host 0.0.0.0 --data-dir /var/lib/millrace'))
+    .examples('serve', 'serve --host 0.0.0.0 --data-dir /var/lib/millrace')
     .action((): Promise<void> => {
       refuseOptionsOfClients(program, 'serve');
       return host.serve(variables);

@@ -1,11 +1,12 @@
 import type { components } from '@millrace/client';
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 
 import { definedPartOf } from '../apply/definitions.js';
+import type { Command } from '../command.js';
 import { Failure, unless } from '../failure.js';
 import { sourceSecrets, type SecretOptions } from '../secrets.js';
 import { entriesOf, type Session } from '../session.js';
-import { examples, facts } from '../text.js';
+import { facts } from '../text.js';
 import { httpUrl, jsonObject } from '../values.js';
 
 type Definition = components['schemas']['SourceBody'];
@@ -37,13 +38,10 @@ export function addSources(program: Command, session: () => Session): void {
     .description(
       "A source has a URL that you give to a provider. Millrace verifies each request with the source's secrets, and publishes it to a topic.",
     )
-    .addHelpText(
-      'after',
-      examples(
-        'sources create stripe --topic payments --provider stripe --secret-env STRIPE_SECRET',
-        'sources refusals stripe',
-        'sources set-secrets stripe --secret-env NEW_SECRET --secret-env OLD_SECRET',
-      ),
+    .examples(
+      'sources create stripe --topic payments --provider stripe --secret-env STRIPE_SECRET',
+      'sources refusals stripe',
+      'sources set-secrets stripe --secret-env NEW_SECRET --secret-env OLD_SECRET',
     );
   sources
     .command('list', { isDefault: true })

@@ -1,9 +1,10 @@
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import { finish } from '../operation.js';
 import type { Session } from '../session.js';
-import { examples, facts, table } from '../text.js';
+import { facts, table } from '../text.js';
 import { jsonObject } from '../values.js';
 import { addCreateSubscription } from './create-subscription.js';
 
@@ -18,12 +19,9 @@ export function addSubscriptions(program: Command, session: () => Session): void
     .description(
       "Each subscription gets all matching events of its topic, and has its own position in each partition. Its lag is the distance from there to the partition's end.",
     )
-    .addHelpText(
-      'after',
-      examples(
-        'subscriptions create payments --topic orders --kind queue',
-        'subscriptions show payments',
-      ),
+    .examples(
+      'subscriptions create payments --topic orders --kind queue',
+      'subscriptions show payments',
     );
   subscriptions
     .command('list', { isDefault: true })
@@ -36,12 +34,9 @@ export function addSubscriptions(program: Command, session: () => Session): void
     .command('update <id>')
     .description('change some settings, and keep the others')
     .requiredOption('--settings <json>', 'fields of the queue, webhook or batch', jsonObject)
-    .addHelpText(
-      'after',
-      examples(
-        `subscriptions update exports --settings '{"perTenant":{"concurrency":2}}'`,
-        `subscriptions update search --settings '{"debounce":null}'`,
-      ),
+    .examples(
+      `subscriptions update exports --settings '{"perTenant":{"concurrency":2}}'`,
+      `subscriptions update search --settings '{"debounce":null}'`,
     )
     .action((id, { settings }) => update(session(), id, settings));
   const add = (name: string, description: string, act: typeof show) =>

@@ -1,10 +1,10 @@
 import type { StoredMessage } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import { dataTextOf, keyTextOf } from '../payload.js';
 import { Reading, withSelection, type Selection } from '../reading.js';
 import type { Session } from '../session.js';
-import { examples, printable } from '../text.js';
+import { printable } from '../text.js';
 import { atLeast } from '../values.js';
 
 /** Adds `millrace tail`. */
@@ -15,13 +15,10 @@ export function addTail(program: Command, session: () => Session): void {
       'Shows events from now on: time, partition:offset, type, key and payload. It takes no event away from any subscription. Events are in order within each partition.',
     )
     .option('--limit <number>', 'stop after so many events', atLeast(1))
-    .addHelpText(
-      'after',
-      examples(
-        'tail orders',
-        'tail orders --from 15m --type order.paid',
-        'tail orders --to latest --key order-7 --json',
-      ),
+    .examples(
+      'tail orders',
+      'tail orders --from 15m --type order.paid',
+      'tail orders --to latest --key order-7 --json',
     )
     .action((topic, options) => tail(session(), topic, options));
 }

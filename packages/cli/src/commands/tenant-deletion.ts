@@ -1,7 +1,7 @@
 import type { components } from '@millrace/client';
-import type { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import type { Session } from '../session.js';
 import { table } from '../text.js';

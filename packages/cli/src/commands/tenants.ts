@@ -1,9 +1,9 @@
 import type { components } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import { unless } from '../failure.js';
 import type { Session } from '../session.js';
-import { examples, facts } from '../text.js';
+import { facts } from '../text.js';
 import { atLeast, duration, jsonObject } from '../values.js';
 import { addTenantDeletion } from './tenant-deletion.js';
 
@@ -38,12 +38,9 @@ export function addTenants(program: Command, session: () => Session): void {
     .description(
       'A tenant is a customer. It works as soon as an event or a key names it. Register it to give it a name and limits, and to see its health.',
     )
-    .addHelpText(
-      'after',
-      examples(
-        'tenants set acme --name Acme --endpoints 5 --events-per-second 100',
-        'tenants list --prefix ac',
-      ),
+    .examples(
+      'tenants set acme --name Acme --endpoints 5 --events-per-second 100',
+      'tenants list --prefix ac',
     );
   tenants
     .command('list', { isDefault: true })

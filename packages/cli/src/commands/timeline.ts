@@ -1,10 +1,10 @@
 import type { TimelineEvent, TimelineOptions } from '@millrace/client';
-import type { Command } from 'commander';
 
+import type { Command } from '../command.js';
 import { Failure } from '../failure.js';
 import { isMessageId, NAME_FORMS, recordsNamed } from '../record-name.js';
 import type { Session } from '../session.js';
-import { counted, examples, printable, stateText } from '../text.js';
+import { counted, printable, stateText } from '../text.js';
 import { groupLineText } from './groups.js';
 
 const MAX_INDENT = 20;
@@ -18,7 +18,7 @@ export function addTimeline(program: Command, session: () => Session): void {
     .option('--tenant <tenant>', 'needed if several tenants use the id; "" for no tenant')
     .option('--topic <topic>', 'the topic of a key or a position')
     .option('--view <view>', 'folded, all or failed', 'folded')
-    .addHelpText('after', examples('timeline order-1042 --tenant acme'))
+    .examples('timeline order-1042 --tenant acme')
     .action((id, options) => show(session(), id, options));
 }
 

@@ -1,9 +1,10 @@
 import { stringify } from '@millrace/client';
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 
+import type { Command } from '../command.js';
 import { codeOf, Failure } from '../failure.js';
 import type { Session } from '../session.js';
-import { examples, facts } from '../text.js';
+import { facts } from '../text.js';
 import { atLeast, duration, jsonObject } from '../values.js';
 import { addTryFilter } from './try-filter.js';
 
@@ -40,10 +41,7 @@ export function addTopics(program: Command, session: () => Session): void {
     .description(
       "A topic is a log of events, split into partitions. An event's offset is its number in its partition. Reading removes nothing: events stay until the retention ends.",
     )
-    .addHelpText(
-      'after',
-      examples('topics create orders --partitions 4 --retention 30d', 'topics show orders'),
-    );
+    .examples('topics create orders --partitions 4 --retention 30d', 'topics show orders');
   topics
     .command('list', { isDefault: true })
     .description('list the topics')

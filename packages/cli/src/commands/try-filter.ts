@@ -1,7 +1,6 @@
-import type { Command } from 'commander';
-
+import type { Command } from '../command.js';
 import type { Session } from '../session.js';
-import { examples, facts } from '../text.js';
+import { facts } from '../text.js';
 import {
   atLeast,
   filterOf,
@@ -29,7 +28,7 @@ export function addTryFilter(topics: Command, session: () => Session): void {
     .option('--tenant <tenant>', "only this tenant's events, as it gets them")
     .option('--raw', 'do not decode the records')
     .option('--limit <number>', 'how many events (default: 50, at most 500)', atLeast(1))
-    .addHelpText('after', examples(`topics try-filter orders --transform '{"omit":["card"]}'`))
+    .examples(`topics try-filter orders --transform '{"omit":["card"]}'`)
     .action((topic, trial) => tryFilter(session(), topic, trial));
 }
 

@@ -1,5 +1,4 @@
-import type { Command } from 'commander';
-
+import type { Command } from '../command.js';
 import { codeOf, Failure } from '../failure.js';
 import type { Host } from '../host.js';
 import { readInput } from '../input-file.js';

@@ -1,13 +1,12 @@
 import { messageOf, MillraceError } from '../errors.js';
 import type { Message } from '../events/events.js';
 import type { Connection } from '../http/connection.js';
+import type { Schemas } from '../http/handle.js';
 import { BATCH_JOB } from '../http/paths.js';
 import { stringify } from '../json.js';
-import type { components } from '../openapi.generated.js';
 import { abortable, after, onAbort, sleep } from '../signals.js';
 import { settlementFor } from '../work/failure.js';
 
-type Schemas = components['schemas'];
 type Slice = Schemas['SliceView'];
 type Page = Readonly<{ events: Message[]; nextOffset: number; done: boolean }>;
 

@@ -9,7 +9,7 @@ import { request, type Method, type ResponseOf } from './request.js';
 /** The longest page that Millrace returns. */
 const MAX_PAGE = 500;
 
-type Schemas = components['schemas'];
+export type Schemas = components['schemas'];
 
 /** The state of a job or a delivery. */
 export type State = Exclude<Schemas['JobView']['state'], 'unknown'>;

@@ -2,7 +2,7 @@
  * The end of a mark: what a member that has read Kafka tells the partition's next member. It follows
  * the mark's last space, where every reader of marks ignores what it does not know. Pure.
  */
-import { decodeMark, encodeMark, type Mark } from './mark.js';
+import { decodeMark, encodeMark, long, type Mark } from './mark.js';
 import type { AttributeRules } from './record-attributes.js';
 
 /** What decides the message ids of a partition's records, besides the records themselves. */
@@ -29,8 +29,6 @@ export interface Handover extends Mark {
 const ROOM = 3_950;
 const MOST_ALSO_FINISHED = 100;
 const END = / (c?)(i?);(\w*);([\w-]*);([\w.,]*);(?:([\w-]+);)?[^ ]*$/;
-
-const long = (text: string): number => Number.parseInt(text, 36);
 
 /** The metadata for a commit of `mark.offset`. @param room the characters for its lists */
 export function encodeHandover(mark: Handover, room = ROOM): string {

@@ -2,6 +2,7 @@ import { MillraceError } from '../errors.js';
 import { Alarm } from '../work/alarm.js';
 import { causedByAbort, settlementAfter } from '../work/failure.js';
 import type { QueueMessage } from '../work/handler.js';
+import { MOST_IN_A_ROW } from '../work/isolation.js';
 import type { Lease } from '../work/lease.js';
 import type { CallFailure } from '../work/runner.js';
 import type { Settlement } from '../work/settler.js';
@@ -14,8 +15,6 @@ import type { MemberLogger } from './options.js';
 import type { Partition } from './partition.js';
 import type { KafkaMessage, Session } from './session.js';
 
-/** So many failures in a row look like an outage, which is for the queue's circuit breaker. */
-const MOST_IN_A_ROW = 5;
 /** While so many records wait for another try, no new one starts. A mark can name about as many. */
 const MOST_FAILED = 300;
 const DETACH_EVERY_MS = 200;

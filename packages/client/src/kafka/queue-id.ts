@@ -1,5 +1,5 @@
 /** How a consumer group's queues are named, and which groups get none. Pure. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 const ID = /^[a-z0-9][a-z0-9._-]{0,63}$/;
 const HASH_LENGTH = 10;
@@ -11,11 +11,9 @@ const HASH_LENGTH = 10;
 export function queueIdOf(group: string, topic: string): string {
   const plain = `${group}.${topic}`;
   if (ID.test(plain) && !group.includes('.')) return plain;
-  const hash = createHash('sha256')
-    .update(JSON.stringify([group, topic]))
-    .digest('hex');
+  const digest = hash('sha256', JSON.stringify([group, topic]));
   const words = plain.toLowerCase().match(/[a-z0-9]+/g) ?? ['queue'];
-  return `${words.join('-').slice(0, 63 - HASH_LENGTH)}-${hash.slice(0, HASH_LENGTH)}`;
+  return `${words.join('-').slice(0, 63 - HASH_LENGTH)}-${digest.slice(0, HASH_LENGTH)}`;
 }
 
 /** A UUID, a time in milliseconds, the digits of `Math.random()`, or 16 hexadecimal digits. */

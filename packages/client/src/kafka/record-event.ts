@@ -4,15 +4,12 @@ import { hash } from 'node:crypto';
 
 import { NOT_TEXT, type CloudEvent } from '../events/events.js';
 import type { Naming } from './handover.js';
-import { attributesByRules } from './record-attributes.js';
+import { attributesByRules, EVENT_FORMAT, FRAME_BYTES } from './record-attributes.js';
 import type { KafkaMessage, TopicPartition } from './session.js';
 
 const BASE32 = 'abcdefghijklmnopqrstuvwxyz234567';
 const NOT_IN_URI = /[^\w\-.~!$&'()*+,;=%:@/?#[\]]|%(?![\da-f]{2})/i;
-const EVENT_FORMAT = /^\s*application\/cloudevents/i;
 const JSON_FORMAT = /^\s*[^;]*[/+]json\s*(;|$)/i;
-/** Confluent's serializers put a zero byte and a schema's id before the payload. */
-const FRAME_BYTES = 5;
 const CAUSE_HEADER = /^millrace-(correlationid|causationid|causationsubscription)$/;
 
 type Attributes = Record<string, unknown>;

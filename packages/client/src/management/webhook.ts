@@ -1,9 +1,13 @@
 import type { Connection } from '../http/connection.js';
-import { Handle, type CallOptions, type Operation, type Ref } from '../http/handle.js';
+import {
+  Handle,
+  type CallOptions,
+  type Operation,
+  type Ref,
+  type Schemas,
+} from '../http/handle.js';
 import { SUBSCRIPTION } from '../http/paths.js';
-import type { components } from '../openapi.generated.js';
 
-type Schemas = components['schemas'];
 type Secrets = Schemas['SecretsView'];
 
 const SECRET = `${SUBSCRIPTION}/secret`;

@@ -72,12 +72,8 @@ function decode(json: string): NewEvent {
 }
 
 function byKey(rows: Row[]): Row[][] {
-  const chains = new Map<string, Row[]>();
-  for (const row of rows) {
-    const name = row.key === null ? row.position : `${row.topic} ${row.key}`;
-    chains.set(name, [...(chains.get(name) ?? []), row]);
-  }
-  return [...chains.values()];
+  const nameOf = (row: Row) => (row.key === null ? row.position : `${row.topic} ${row.key}`);
+  return [...Map.groupBy(rows, nameOf).values()];
 }
 
 /**

@@ -4,7 +4,7 @@ import type { BatchContext, BatchHandler } from './batch-handler.js';
 import { causedByAbort, settlementAfter, settlementFor } from './failure.js';
 import type { QueueMessage } from './handler.js';
 import type { HeldJobs } from './held-jobs.js';
-import { Halving, Isolation } from './isolation.js';
+import { Halving, Isolation, MOST_IN_A_ROW } from './isolation.js';
 import type { Job } from './job.js';
 import type { BatchCall } from './membership.js';
 import type { Runner, Task, CallFailure } from './runner.js';
@@ -12,8 +12,6 @@ import type { Settlement } from './settler.js';
 import type { WorkerState } from './worker-state.js';
 import { endingOf } from './batch-end.js';
 
-/** After so many failures in a row, the other jobs go back, and the circuit breaker takes over. */
-const MOST_IN_A_ROW = 5;
 const EXTENSION_POLL_MS = 10;
 
 /** The warning for a failed batch. Its error may never come again, so it must be logged now. */

@@ -13,6 +13,8 @@ export interface Place {
 /** So many suspects of a partition are remembered. One that is forgotten is only searched for again. */
 const MOST_SUSPECTS = 5_000;
 const MOST_LISTED = 50;
+/** So many failures in a row look like an outage, which is for the queue's circuit breaker. */
+export const MOST_IN_A_ROW = 5;
 
 /** What the calls of one handler have shown so far. */
 export class Isolation {

@@ -9,10 +9,5 @@ export const nightlyMarks = new Marks<{ name: string; settings: NightlySettings 
  * before as a batch job. One replica gets each night, and another resumes it if that one dies.
  * It starts and stops like a `@QueueWorker`. In a request-scoped provider, `REQUEST` is the night.
  */
-export const NightlyJob =
-  (name: string, settings: NightlySettings): MethodDecorator =>
-  (prototype, method) => {
-    if (typeof prototype === 'function')
-      throw new TypeError(`@NightlyJob cannot run the static method ${String(method)}.`);
-    nightlyMarks.add(prototype, method, { name, settings });
-  };
+export const NightlyJob = (name: string, settings: NightlySettings): MethodDecorator =>
+  nightlyMarks.decorator('NightlyJob', { name, settings });

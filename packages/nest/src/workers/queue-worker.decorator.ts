@@ -45,13 +45,10 @@ export const workerMarks = new Marks<WorkerMark>();
  * @param queues a queue's id, or a list of queues that share `concurrency`, the most urgent first
  * @param options with `topic`, the start creates the queue and the topic if they are missing
  */
-export const QueueWorker =
-  (queues: WorkQueues, options: QueueWorkerOptions = {}): MethodDecorator =>
-  (prototype, method) => {
-    if (typeof prototype === 'function')
-      throw new TypeError(`@QueueWorker cannot run the static method ${String(method)}.`);
-    workerMarks.add(prototype, method, { queues, options });
-  };
+export const QueueWorker = (
+  queues: WorkQueues,
+  options: QueueWorkerOptions = {},
+): MethodDecorator => workerMarks.decorator('QueueWorker', { queues, options });
 
 export const errorMarks = new Marks<string>();
 
@@ -60,10 +57,5 @@ export const errorMarks = new Marks<string>();
  * goes back. Unlike the option `onError`, it can use injected services. Its own errors are logged.
  * @param queue the id of any of the worker's queues
  */
-export const OnWorkerError =
-  (queue: string): MethodDecorator =>
-  (prototype, method) => {
-    if (typeof prototype === 'function')
-      throw new TypeError(`@OnWorkerError cannot run the static method ${String(method)}.`);
-    errorMarks.add(prototype, method, queue);
-  };
+export const OnWorkerError = (queue: string): MethodDecorator =>
+  errorMarks.decorator('OnWorkerError', queue);

@@ -11,7 +11,7 @@ import type { Addresses } from '../options.js';
 import { define } from './definitions.js';
 import type { ResetProxy } from './reset-proxy.js';
 
-type Subscription = components['schemas']['SubscriptionView'];
+export type Subscription = components['schemas']['SubscriptionView'];
 type Topic = components['schemas']['TopicView'];
 type Tenant = components['schemas']['TenantView'];
 type Removable = 'subscriptions' | 'schedules' | 'sources' | 'batch-jobs';

@@ -1,9 +1,6 @@
-import type { components } from '@millrace/client';
-
 import { unless } from '../../../cli/src/failure.js';
 import type { Session } from '../../../cli/src/session.js';
-
-type Subscription = components['schemas']['SubscriptionView'];
+import type { Subscription } from './content.js';
 
 /** The highest `maxPerSecond` that Millrace accepts. */
 const HIGHEST_RATE = 10_000;

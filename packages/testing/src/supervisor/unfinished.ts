@@ -1,10 +1,10 @@
 import type { CloudEvent, components, ResponseOf } from '@millrace/client';
 
 import { pagesOf, type Session } from '../../../cli/src/session.js';
+import type { Subscription } from './content.js';
 import { ratesOf } from './rates.js';
 import { NO_RECEIVER } from './webhooks.js';
 
-type Subscription = components['schemas']['SubscriptionView'];
 type Delivery = components['schemas']['DeliveryView' | 'JobView'];
 type Position = { partition: number; offset: number };
 type Stats = Required<ResponseOf<'GET', '/v1/subscriptions/{id}/stats'>>;

@@ -30,8 +30,7 @@ export class DueTurns {
   /** Adds a delivery, or changes its time. */
   set(delivery: Delivery, due: number): void {
     const turn = turnOf(delivery);
-    let line = this.lines.get(turn);
-    if (line === undefined) this.lines.set(turn, (line = new DueHeap()));
+    const line = this.lines.getOrInsertComputed(turn, () => new DueHeap());
     line.set(delivery, due);
     this.changed(turn, line);
   }

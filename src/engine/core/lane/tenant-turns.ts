@@ -142,9 +142,7 @@ export class TenantTurns {
     this.heldBytes += delivery.bytes;
     const name = turnOf(delivery);
     if (name === undefined) return this.common;
-    let turn = this.byName.get(name);
-    if (turn === undefined) this.byName.set(name, (turn = turnFor(name)));
-    return turn;
+    return this.byName.getOrInsertComputed(name, turnFor);
   }
 
   /**

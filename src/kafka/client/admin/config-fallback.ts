@@ -6,7 +6,7 @@ import type {
 } from '../event-log.js';
 import { LogRequestInvalid, LogTooFewBrokers } from '../log.errors.js';
 
-type Configs = Readonly<Record<string, string>>;
+export type Configs = Readonly<Record<string, string>>;
 
 /** Whether Kafka would refuse the request again. Missing brokers may be starting. */
 export const isRefusal = (error: unknown): error is LogRequestInvalid =>

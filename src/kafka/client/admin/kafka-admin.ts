@@ -27,7 +27,7 @@ import type {
 } from '../event-log.js';
 import { CoordinatorFinder } from '../group/coordinator-finder.js';
 import { LogRequestInvalid, LogTopicGone, LogUnavailable } from '../log.errors.js';
-import { OffsetLookup } from './offset-lookup.js';
+import { NOT_A_REPLICA, OffsetLookup } from './offset-lookup.js';
 import { fetchTopicConfigs, type TopicConfigs } from './topic-configs.js';
 import { assertSuccess } from './topic-errors.js';
 
@@ -58,7 +58,6 @@ export const committedOffset = async (
 };
 
 const NONE = -1;
-const NOT_A_REPLICA = -1;
 /** The driver's own call reads the partition and the error code in the wrong order. */
 const API = [offsetForLeaderEpochApi, 3] as const;
 

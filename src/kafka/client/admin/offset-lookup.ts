@@ -2,6 +2,7 @@ import { listOffsetsV6 } from '@platformatic/kafka/apis';
 
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
+import { expecting } from '#lib/errors/error-code.js';
 import type { TopicOffsets, TopicPartition } from '#model/log/log-record.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { TopicDirectory } from '../cluster/topic-directory.js';
@@ -10,7 +11,7 @@ import { LogPartitionOffline, LogTopicGone, LogUnavailable } from '../log.errors
 
 const LATEST = -1n;
 const EARLIEST = -2n;
-const NOT_A_REPLICA = -1;
+export const NOT_A_REPLICA = -1;
 const NO_SUCH_TIME = -1;
 const TIMEOUT_MS = 5_000;
 
@@ -32,15 +33,10 @@ const toMap = (offsets: readonly PartitionOffset[]): ReadonlyMap<number, number>
 async function available(
   answers: readonly Promise<readonly PartitionOffset[]>[],
 ): Promise<readonly PartitionOffset[]> {
-  const offsets = await Promise.all(
-    answers.map((answer) =>
-      answer.catch((error: unknown) => {
-        if (error instanceof LogUnavailable) return [];
-        throw error;
-      }),
-    ),
-  );
-  return offsets.flat().filter(({ errorCode }) => errorCode === ErrorCode.NONE);
+  const offsets = await Promise.all(answers.map((each) => each.catch(expecting(LogUnavailable))));
+  return offsets
+    .flatMap((each) => each ?? [])
+    .filter(({ errorCode }) => errorCode === ErrorCode.NONE);
 }
 
 /** Asks the leaders of partitions for offsets (ListOffsets). Does not retry. */

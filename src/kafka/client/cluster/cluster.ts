@@ -328,16 +328,14 @@ export class Cluster {
   }
 
   private versionsOf(broker: BrokerConnection, timeoutMs: number): Promise<ApiVersions> {
-    let versions = this.versions.get(broker);
-    if (versions === undefined) {
-      versions = askVersions(broker, timeoutMs).then((all) =>
+    return this.versions.getOrInsertComputed(broker, () => {
+      const versions = askVersions(broker, timeoutMs).then((all) =>
         requireSupported(all, broker.address),
       );
-      this.versions.set(broker, versions);
       // After a failure, the next caller asks again.
       versions.catch(() => this.versions.delete(broker));
-    }
-    return versions;
+      return versions;
+    });
   }
 
   private disconnect(purpose: Purpose): void {
@@ -386,13 +384,14 @@ export class Cluster {
   }
 
   private connectionTo(address: BrokerAddress, purpose: Purpose): BrokerConnection {
-    const name = `${purpose} ${address.host}:${address.port}`;
-    const known = this.connections.get(name);
-    if (known !== undefined) return known;
-    const connection = new BrokerConnection(address, this.credentials, this.throttles);
-    // A request that fails because of `close` tries the next broker.
-    if (this.closed) connection.close();
-    this.connections.set(name, connection);
-    return connection;
+    return this.connections.getOrInsertComputed(
+      `${purpose} ${address.host}:${address.port}`,
+      () => {
+        const connection = new BrokerConnection(address, this.credentials, this.throttles);
+        // A request that fails because of `close` tries the next broker.
+        if (this.closed) connection.close();
+        return connection;
+      },
+    );
   }
 }

@@ -1,4 +1,5 @@
 import { sleep, untilNextTick } from '#lib/async/wait.js';
+import { expecting } from '#lib/errors/error-code.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { LogError } from '../log.errors.js';
 import { assign, type PartitionCounts } from './assign.js';
@@ -52,19 +53,10 @@ export class GroupLeader {
     for (;;) {
       await sleep(untilNextTick(this.checkEveryMs), stopped);
       if (stopped.aborted) return;
-      const now = await this.countIfAvailable(topics);
+      const now = await this.count(topics).catch(expecting(LogError));
       if (stopped.aborted) return;
       if (now === undefined || topics.every((name) => now.get(name) === counts.get(name))) continue;
       return this.onOutdated();
-    }
-  }
-
-  private async countIfAvailable(topics: readonly string[]): Promise<PartitionCounts | undefined> {
-    try {
-      return await this.count(topics);
-    } catch (error) {
-      if (error instanceof LogError) return undefined;
-      throw error;
     }
   }
 

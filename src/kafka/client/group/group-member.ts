@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { sleep, unlessAborted, within } from '#lib/async/wait.js';
 import { WakeUp } from '#lib/async/wake-up.js';
+import { expecting } from '#lib/errors/error-code.js';
 import type { TopicPartition } from '#model/log/log-record.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { pauseBeforeAttempt, retrying } from '../cluster/retrying.js';
@@ -198,12 +199,8 @@ export class GroupMember implements PartitionGroup {
     this.state.memberId = '';
     if (memberId === '') return;
     this.rebalances.announce();
-    try {
-      await this.requests.leave(memberId);
-    } catch (error) {
-      // This member owns nothing any more. Kafka removes it after the session timeout.
-      if (!(error instanceof LogError)) throw error;
-    }
+    // After a failure, this member owns nothing. Kafka removes it after the session timeout.
+    await this.requests.leave(memberId).catch(expecting(LogError));
   }
 
   private onHeartbeat(status: MemberStatus): void {

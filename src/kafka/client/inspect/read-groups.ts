@@ -10,13 +10,13 @@ import {
   type ListedGroup,
 } from '#model/log/cluster-info.js';
 import type { TopicPartition } from '#model/log/log-record.js';
+import { NOT_A_REPLICA } from '../admin/offset-lookup.js';
 import { readCommits } from './read-commits.js';
 import { readMembers } from './read-members.js';
 import { runningOf, type Survey } from './survey.js';
 
 const ENDS = { part: 'lag', api: listOffsetsApi, versions: '2-7' } as const;
 const LATEST = -1;
-const NOT_A_REPLICA = -1;
 
 /** The high watermarks of partitions of many topics, with one request to each leader. */
 async function readEnds(

@@ -14,7 +14,7 @@ import type { ProduceResult, ProduceTransport, PublishLimits, PublishTopics } fr
 import { outcomeOf, type ProduceOutcome } from './produce-outcome.js';
 
 /** Brokers learn of a new topic late, so fewer responses without it prove nothing. */
-const TRIES_BEFORE_GONE = 3;
+export const TRIES_BEFORE_GONE = 3;
 /** With less time left after a throttle, an attempt would end in doubt. */
 const TIME_TO_SEND_MS = 1_000;
 

@@ -11,7 +11,7 @@ import {
   LogUnavailable,
   type LogError,
 } from '../log.errors.js';
-import { BatchDispatcher, reasonOf } from './batch-dispatcher.js';
+import { BatchDispatcher, reasonOf, TRIES_BEFORE_GONE } from './batch-dispatcher.js';
 import { PartitionQueue } from './partition-queue.js';
 import type { ProduceTransport, PublishLimits, PublishTopic, PublishTopics } from './ports.js';
 import { PublishCall } from './publish-call.js';
@@ -37,9 +37,6 @@ export const defaultPublishLimits: PublishLimits = {
   // Both together stay below the 30 s after which our client repeats a request.
   quotaWaitMs: 15_000,
 };
-
-/** Brokers learn of a new topic late, so one response without it proves nothing. */
-const TRIES_BEFORE_GONE = 3;
 
 interface WaitingCall {
   readonly call: PublishCall;

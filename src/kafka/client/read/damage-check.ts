@@ -6,7 +6,7 @@ import type { FetchResult } from '../protocol/fetch.js';
 import type { PartitionAddress } from '../protocol/partition-address.js';
 import { firstIntactBatch } from '../protocol/split-batches.js';
 import { decodeFetched, emptyChunk, isSuspicious, MISSING, type FetchedChunks } from './fetched.js';
-import type { Fetcher, Leader } from './fetcher.js';
+import { ONE_BATCH, type Fetcher, type Leader } from './fetcher.js';
 import type { TopicInfo } from './topic-info.js';
 
 /** A range of offsets that begins with an unreadable batch. */
@@ -57,8 +57,6 @@ async function nextReadableOffset(
 }
 
 const FETCH_BYTES = 1024 * 1024;
-/** Kafka returns the first batch whole, even if it is larger. */
-const ONE_BATCH = 1;
 /** Kafka 3.6 and 3.7 give remote storage only the time that a fetch may wait. */
 const REMOTE_WAIT_MS = 4_000;
 

@@ -5,14 +5,13 @@ import type { KnownRange } from '../event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnavailable } from '../log.errors.js';
 import type { FetchResult } from '../protocol/fetch.js';
 import type { PartitionAddress } from '../protocol/partition-address.js';
+import { TRIES_BEFORE_GONE } from '../publish/batch-dispatcher.js';
 import type { DamageCheck } from './damage-check.js';
 import { decodeFetched, isSuspicious, type FetchedChunks } from './fetched.js';
 import type { Fetcher, Leader } from './fetcher.js';
 
 const DIRECT_BYTES = 512 * 1024;
 const RETRY_WITHIN_MS = 5_000;
-/** Brokers learn of a new topic late, so one response without it proves nothing. */
-const TRIES_BEFORE_GONE = 3;
 
 /**
  * Reads at an offset over the catch-up connection. Only this class decides whether an error means a

@@ -69,7 +69,7 @@ async function untilServed(fetch: () => Promise<FetchResponse>): Promise<FetchRe
 }
 
 /** Kafka returns the first batch whole, even if it is larger. */
-const ONE_BATCH = 1;
+export const ONE_BATCH = 1;
 const FEW_BATCHES = 20;
 
 /** Chooses the size of the fetches from one broker, so that they use all of its quota. */

@@ -70,9 +70,7 @@ export class ReaderPool implements ReaderHome {
 
   /** Counts a reader from its first `next` on. */
   get openReaders(): number {
-    let open = 0;
-    for (const shared of this.partitions.values()) open += shared.readerCount;
-    return open;
+    return this.partitions.values().reduce((open, shared) => open + shared.readerCount, 0);
   }
 
   close(): void {
@@ -131,13 +129,10 @@ export class ReaderPool implements ReaderHome {
   }
 
   private tail(broker: number): TailFetcher {
-    let tail = this.tails.get(broker);
-    if (tail === undefined) {
-      const epochOf = (shared: SharedPartition): number =>
-        this.leaders.get(shared)?.leaderEpoch ?? -1;
-      tail = new TailFetcher(broker, this.fetcher, epochOf);
-      this.tails.set(broker, tail);
-    }
-    return tail;
+    const epochOf = (shared: SharedPartition) => this.leaders.get(shared)?.leaderEpoch ?? -1;
+    return this.tails.getOrInsertComputed(
+      broker,
+      (id) => new TailFetcher(id, this.fetcher, epochOf),
+    );
   }
 }

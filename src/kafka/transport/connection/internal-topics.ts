@@ -4,11 +4,14 @@ import {
   ConfigFallback,
   isRefusal,
   type ConfigRules,
+  type Configs,
 } from '#kafka/client/admin/config-fallback.js';
 import { retrying } from '#kafka/client/cluster/retrying.js';
 import type { LogAdmin } from '#kafka/client/event-log.js';
 import { LogForbidden, LogRequestInvalid, LogTopicExists } from '#kafka/client/log.errors.js';
 import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
+import { MIB } from '#lib/quota/units.js';
+import { DAY_MS, HOUR_MS } from '#lib/time/units.js';
 import { InternalTopicMisshapen, InternalTopicRefused } from '../transport.errors.js';
 import { sharesTopic } from '../wire/topic-names.js';
 import pLimit from 'p-limit';
@@ -39,13 +42,8 @@ export function purposeOf(
   return contract.partitions === 3 ? 'commands' : 'management-commands';
 }
 
-type Configs = Readonly<Record<string, string>>;
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
-const MIB = 1024 * 1024;
 /** The default limit of Kafka's clients and brokers. */
-const USUAL_BYTES = 1_048_588;
+export const USUAL_BYTES = 1_048_588;
 /** The size limit of a partition of requests or replies. Its readers are seldom a second behind. */
 const PASSING_BYTES = 64 * MIB;
 /** A broker answers changes one by one, so more of them would wait until they time out. */

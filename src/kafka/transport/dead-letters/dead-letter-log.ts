@@ -1,6 +1,7 @@
 import type { DataSource } from 'typeorm';
 import type { LogSlice } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnreadable } from '#kafka/client/log.errors.js';
+import { expecting } from '#lib/errors/error-code.js';
 import type { TopicLog } from '../follow/partition-follower.js';
 import { readDeadLetter } from './dead-letter-headers.js';
 import type { ModuleDeadLetter } from './dead-letter.js';
@@ -47,12 +48,8 @@ export class DeadLetterLog {
 
   /** The first dead letter creates the topic. Without a topic there are none. */
   private async offsetAt(at: 'earliest' | 'latest'): Promise<number> {
-    try {
-      return (await this.log.admin.offsets(this.topic, at)).get(0) ?? 0;
-    } catch (error) {
-      if (error instanceof LogTopicGone) return 0;
-      throw error;
-    }
+    const offsets = await this.log.admin.offsets(this.topic, at).catch(expecting(LogTopicGone));
+    return offsets?.get(0) ?? 0;
   }
 
   private async unfinished(slice: LogSlice, seen: Set<string>): Promise<readonly StoredLetter[]> {

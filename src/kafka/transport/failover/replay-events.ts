@@ -1,5 +1,6 @@
 import type { EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnreadable } from '#kafka/client/log.errors.js';
+import { expecting } from '#lib/errors/error-code.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { ModuleTransport } from '../module-transport.js';
 import { toConsumedRecord } from '../server/consumed-record.js';
@@ -26,9 +27,7 @@ async function* recordsSince(
   const bounds = await Promise.all([
     log.admin.offsets(topic, { timestamp }),
     log.admin.offsets(topic, 'latest'),
-  ]).catch((error: unknown) => {
-    if (!(error instanceof LogTopicGone)) throw error;
-  });
+  ]).catch(expecting(LogTopicGone));
   for (const [partition, start] of bounds?.[0] ?? []) {
     for (let offset = start; offset < bounds![1].get(partition)!;) {
       const reader = log.read({ topic, partition, offset });

@@ -1,5 +1,5 @@
 import { Injectable, Logger } from '@nestjs/common';
-import { Counter, Histogram } from 'prom-client';
+import { type Counter, Histogram } from 'prom-client';
 import type { DataSource } from 'typeorm';
 
 import { CachedReading } from '#lib/async/cached-reading.js';
@@ -64,12 +64,11 @@ export class TransportMetrics {
 
   constructor(registry: MetricsRegistry) {
     this.outboxes = new OutboxGauges(registry);
-    this.events = new Counter({
-      name: 'millrace_module_events_total',
-      help: 'Attempts to handle events between modules, by handling module and result.',
-      labelNames: ['module', 'contract', 'outcome'],
-      registers: [registry],
-    });
+    this.events = registry.counter(
+      'millrace_module_events_total',
+      'Attempts to handle events between modules, by handling module and result.',
+      ['module', 'contract', 'outcome'],
+    );
     this.requests = new Histogram({
       name: 'millrace_module_request_duration_seconds',
       help: 'Time from a request between modules to its reply, as measured by the sender.',
@@ -77,12 +76,11 @@ export class TransportMetrics {
       buckets: [0.005, 0.02, 0.1, 0.5, 2.5, 10],
       registers: [registry],
     });
-    this.unanswered = new Counter({
-      name: 'millrace_commands_unanswered_total',
-      help: 'Commands and requests whose sender may not learn the result, by reason.',
-      labelNames: ['contract', 'reason'],
-      registers: [registry],
-    });
+    this.unanswered = registry.counter(
+      'millrace_commands_unanswered_total',
+      'Commands and requests whose sender may not learn the result, by reason.',
+      ['contract', 'reason'],
+    );
   }
 
   /** Begins the counters of a handler at 0. Prometheus sees no increase in a series that begins with it. */

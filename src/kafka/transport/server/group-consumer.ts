@@ -5,6 +5,7 @@ import { retryUntilAborted } from '#lib/async/back-off.js';
 import { PeriodicTask } from '#lib/async/periodic-task.js';
 import { waitAtMost, within } from '#lib/async/wait.js';
 import type { HealthState } from '#lib/health/health-registry.js';
+import { partitionName } from '#model/log/cluster-info.js';
 import type { TopicPartition } from '#model/log/log-record.js';
 import { PartitionFollower, type TopicLog } from '../follow/partition-follower.js';
 import { toConsumedRecord, withoutContent, type RecordHandler } from './consumed-record.js';
@@ -92,8 +93,6 @@ export interface GroupConsumerParts {
   readonly prepare: () => Promise<void>;
 }
 
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}/${partition}`;
-
 /**
  * A module's member of its consumer group. It reads each assigned partition separately, and each
  * has its own worker, so no record waits for the handler of another partition. It commits the offsets
@@ -135,7 +134,7 @@ export class GroupConsumer {
     const stuck = [...this.intakes.values()].find(({ problem }) => problem !== undefined);
     return stuck === undefined
       ? { ok: true }
-      : { ok: false, detail: `${nameOf(stuck.address)} cannot be read: ${stuck.problem}` };
+      : { ok: false, detail: `${partitionName(stuck.address)} cannot be read: ${stuck.problem}` };
   }
 
   /**
@@ -187,7 +186,7 @@ export class GroupConsumer {
         onWork: () => this.commits.start(),
         onTopicGone: () => void this.prepare(),
       });
-      this.intakes.set(nameOf(address), intake);
+      this.intakes.set(partitionName(address), intake);
     }
     this.given.resolve();
   }
@@ -210,13 +209,13 @@ export class GroupConsumer {
   }
 
   private among(partitions: readonly TopicPartition[]): readonly PartitionIntake[] {
-    return partitions.flatMap((address) => this.intakes.get(nameOf(address)) ?? []);
+    return partitions.flatMap((address) => this.intakes.get(partitionName(address)) ?? []);
   }
 
   /** Keeps a partition that was assigned again meanwhile. */
   private forget(intakes: readonly PartitionIntake[]): void {
     for (const intake of intakes) {
-      const name = nameOf(intake.address);
+      const name = partitionName(intake.address);
       if (this.intakes.get(name) === intake) this.intakes.delete(name);
     }
   }

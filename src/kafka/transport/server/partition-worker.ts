@@ -204,9 +204,10 @@ export class PartitionWorker {
   private queueOfContract(record: ConsumedRecord): Queue | undefined {
     const contract = this.rules.sharing?.contractOf(record);
     if (contract === undefined) return undefined;
-    const queue = this.byContract.get(contract.name) ?? new Queue(contract.concurrency);
-    this.byContract.set(contract.name, queue);
-    return queue;
+    return this.byContract.getOrInsertComputed(
+      contract.name,
+      () => new Queue(contract.concurrency),
+    );
   }
 
   private dropWaiting(): readonly Waiting[] {

@@ -1,9 +1,6 @@
-import { Inject, Injectable } from '@nestjs/common';
-import type { ConfigType } from '@nestjs/config';
+import { Injectable } from '@nestjs/common';
 
-import { keysConfig } from '#lib/config/keys.config.js';
 import { Cipher } from '#lib/encryption/cipher.js';
-import { keyRingOf } from '#lib/encryption/key-ring.js';
 import { errorClass } from '#lib/errors/millrace-error.js';
 import { CursorInvalid } from '#lib/http/request-errors.js';
 import type { EventInTopic } from '#model/deliveries/delivery-shapes.js';
@@ -26,11 +23,7 @@ const CURSOR_LENGTH = 80;
  */
 @Injectable()
 export class OpaqueIds {
-  private readonly cipher: Cipher;
-
-  constructor(@Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>) {
-    this.cipher = new Cipher(...keyRingOf(keys));
-  }
+  constructor(private readonly cipher: Cipher) {}
 
   /** The same event and endpoint give the same id. */
   deliveryId(endpoint: string, { topic, partition, offset, messageId }: AttemptedEvent): string {

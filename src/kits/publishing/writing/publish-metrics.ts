@@ -1,5 +1,4 @@
 import { Injectable } from '@nestjs/common';
-import { Counter } from 'prom-client';
 
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
@@ -27,32 +26,27 @@ export class PublishMetrics {
     failures: 0,
     bytes: 0,
   }));
-  private readonly faults = new Counter({
-    name: 'millrace_ingest_schema_faults_total',
-    help: 'Stored events that failed their schema check.',
-    labelNames: ['reason'],
-    registers: [this.registry],
-  });
-  private readonly undecided = new Counter({
-    name: 'millrace_ingest_deduplication_failures_total',
-    help: 'Publications that failed because Postgres or Kafka could not tell whether they are repeats.',
-    registers: [this.registry],
-  });
-  private readonly takeovers = new Counter({
-    name: 'millrace_ingest_claims_taken_over_total',
-    help: 'Reservations that a repeat took over, because the log did not have their event.',
-    registers: [this.registry],
-  });
-  private readonly unsure = new Counter({
-    name: 'millrace_ingest_unsure_repeats_total',
-    help: 'Repeated events that were stored, because the search for their first attempt ran out of time.',
-    registers: [this.registry],
-  });
-  private readonly rateLimited = new Counter({
-    name: 'millrace_ingest_rate_limited_events_total',
-    help: "Events that were refused for now, because of a tenant's eventsPerSecond.",
-    registers: [this.registry],
-  });
+  private readonly faults = this.registry.counter(
+    'millrace_ingest_schema_faults_total',
+    'Stored events that failed their schema check.',
+    ['reason'],
+  );
+  private readonly undecided = this.registry.counter(
+    'millrace_ingest_deduplication_failures_total',
+    'Publications that failed because Postgres or Kafka could not tell whether they are repeats.',
+  );
+  private readonly takeovers = this.registry.counter(
+    'millrace_ingest_claims_taken_over_total',
+    'Reservations that a repeat took over, because the log did not have their event.',
+  );
+  private readonly unsure = this.registry.counter(
+    'millrace_ingest_unsure_repeats_total',
+    'Repeated events that were stored, because the search for their first attempt ran out of time.',
+  );
+  private readonly rateLimited = this.registry.counter(
+    'millrace_ingest_rate_limited_events_total',
+    "Events that were refused for now, because of a tenant's eventsPerSecond.",
+  );
 
   constructor(
     private readonly registry: MetricsRegistry,

@@ -44,8 +44,7 @@ export class SummedLog {
   write(level: Level, text: string, subject?: LogSubject): void {
     if (subject === undefined) return void this.logger[level](text);
     const { id, did, noun = `${this.kind} subscription` } = subject;
-    const sum = this.recent.get(did) ?? { level, noun, lines: 0, others: new Set<string>() };
-    this.recent.set(did, sum);
+    const sum = this.recent.getOrInsert(did, { level, noun, lines: 0, others: new Set() });
     if ((sum.lines += 1) <= LINES_PER_MINUTE) this.logger[level](text);
     else sum.others.add(id);
     this.summing.start();

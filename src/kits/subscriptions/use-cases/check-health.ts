@@ -163,8 +163,7 @@ export class CheckHealth {
     const watches = this.watches.getOrInsertComputed(reading.state.uid, () => new Map());
     return partsOf(reading).map((part) => {
       const { topic } = part.state;
-      const watch = watches.get(topic) ?? this.newWatch(part.state, wasStalled);
-      watches.set(topic, watch);
+      const watch = watches.getOrInsertComputed(topic, () => this.newWatch(part.state, wasStalled));
       return { ...part, topic, watch };
     });
   }

@@ -53,11 +53,9 @@ export class AwaitedEvents {
   /** Adds or renews a wait. @returns the same object each time, so that a list has it only once */
   add(wait: Awaited): Awaited {
     this.noteWait(wait.subscriptionUid);
-    const offsets = this.lanes.get(keyOf(wait)) ?? new Map<number, Map<string, Awaited>>();
-    const waits = offsets.get(wait.offset) ?? new Map<string, Awaited>();
-    const kept = Object.assign(waits.get(idOf(wait)) ?? wait, { expiresAt: wait.expiresAt });
-    this.lanes.set(keyOf(wait), offsets.set(wait.offset, waits.set(idOf(wait), kept)));
-    return kept;
+    const offsets = this.lanes.getOrInsertComputed(keyOf(wait), () => new Map());
+    const waits = offsets.getOrInsertComputed(wait.offset, () => new Map());
+    return Object.assign(waits.getOrInsert(idOf(wait), wait), { expiresAt: wait.expiresAt });
   }
 
   remove(wait: Awaited): void {

@@ -19,8 +19,7 @@ export function* reportBodies(taken: ReturnType<ReportSource['take']>): Iterable
         lists.clear();
         bytes = 0;
       }
-      if (!lists.has(name)) lists.set(name, []);
-      lists.get(name)!.push(text);
+      lists.getOrInsert(name, []).push(text);
       bytes += size;
     }
   }

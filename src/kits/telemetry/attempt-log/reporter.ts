@@ -11,6 +11,7 @@ import { attemptsConfig } from '#lib/config/attempts.config.js';
 import { messageOf } from '#lib/errors/message-of.js';
 import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
+import { MINUTE_MS } from '#lib/time/units.js';
 import type { AttemptFacts } from '#model/deliveries/attempt-report.js';
 import type { AttemptRange } from './attempt-ranges.js';
 import { AttemptTally } from './attempt-tally.js';
@@ -23,7 +24,6 @@ const TICK_MS = 1_000;
 /** A row costs far more than an attempt in it. So many rows wait longer, and collect more. */
 const WAIT_PER_ROW_MS = 10;
 const LONGEST_WAIT_MS = 30_000;
-const MINUTE_MS = 60_000;
 const QUEUE_LENGTH = 16 * 1024 * 1024;
 const DRAIN_MS = 3_000;
 /** A process that makes attempts reports at least this often, even if the report is empty. */

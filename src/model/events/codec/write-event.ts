@@ -1,5 +1,14 @@
 /** Writes the CloudEvents JSON event format into a buffer. */
-import { CLOSE_BRACE, COLON, COMMA, OPEN_BRACE, QUOTE, SPACE } from '#lib/json/json-bytes.js';
+import {
+  CARRIAGE_RETURN,
+  CLOSE_BRACE,
+  COLON,
+  COMMA,
+  LINE_FEED,
+  OPEN_BRACE,
+  QUOTE,
+  SPACE,
+} from '#lib/json/json-bytes.js';
 import { Fragment, type JsonWriter } from '#lib/json/json-writer.js';
 import type { ByteRange } from '../byte-range.js';
 import { knownAttributes, noExtensions, type CloudEvent } from '../cloud-event.js';
@@ -29,9 +38,6 @@ export interface EventOptions extends DataOptions {
   /** Becomes the extension `millracemessageid`. */
   readonly messageId?: string;
 }
-
-const LINE_FEED = 0x0a;
-const CARRIAGE_RETURN = 0x0d;
 
 const MESSAGE_ID = 'millracemessageid';
 const MAX_ARRAY_INDEX = 2 ** 32 - 2;

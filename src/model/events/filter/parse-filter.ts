@@ -157,7 +157,7 @@ const scalarOf = (value: unknown, where: string): Scalar => {
   return digits === undefined ? textOf(value, 'exact', where) : numberValue(digits, where);
 };
 
-/** The digits of a number or of a `NumberText`, which replaces numbers that do not fit a double. */
+/** The digits of a number or of `{ number }`, which replaces numbers that do not fit a double. */
 const digitsOf = (value: unknown, where: string): string | undefined => {
   if (typeof value === 'number') return String(value);
   return isJsonObject(value) && Object.keys(value).join() === 'number'

@@ -66,8 +66,7 @@ export class AvroSchema {
 
   private rename(name: unknown): string {
     if (typeof name !== 'string') throw new SchemaUnusable('A name is missing, or is no string.');
-    if (!this.numbers.has(name)) this.numbers.set(name, this.names.push(name) - 1);
-    return `name${this.numbers.get(name)}`;
+    return `name${this.numbers.getOrInsertComputed(name, () => this.names.push(name) - 1)}`;
   }
 
   /** Keeps the dots, by which avsc resolves names. */

@@ -89,8 +89,7 @@ function valuesOf(event: CloudEvent, steps: ReadonlySet<string>, topic: string |
   const read = new Map<Buffer, ReadonlyMap<string, Buffer>>();
   const childOf = (json: Buffer | undefined, step: string): Buffer | undefined => {
     if (json === undefined) return undefined;
-    if (!read.has(json)) read.set(json, childrenOf(json, steps));
-    return read.get(json)!.get(step);
+    return read.getOrInsertComputed(json, () => childrenOf(json, steps)).get(step);
   };
   const named = (name: string): Buffer | undefined => {
     const attribute = attributeOf(event, name);

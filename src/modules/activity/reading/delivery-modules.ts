@@ -1,5 +1,4 @@
-import { Inject, Injectable, Logger } from '@nestjs/common';
-import type { ConfigType } from '@nestjs/config';
+import { Injectable, Logger } from '@nestjs/common';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
 
 import type { WaitingRequest } from '#kafka/contracts/delivery-requests.js';
@@ -13,9 +12,7 @@ import { rebuildRequest, webhookRequests } from '#kafka/contracts/webhooks.contr
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { chunksOf } from '#lib/collections/chunks-of.js';
-import { keysConfig } from '#lib/config/keys.config.js';
 import { Cipher } from '#lib/encryption/cipher.js';
-import { keyRingOf } from '#lib/encryption/key-ring.js';
 import { MillraceError } from '#lib/errors/millrace-error.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
@@ -31,14 +28,11 @@ import {
 @Injectable()
 export class DeliveryModules {
   private readonly logger = new Logger(DeliveryModules.name);
-  private readonly cipher: Cipher;
 
   constructor(
     @InjectRequestClient('activity') private readonly client: RequestClient,
-    @Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>,
-  ) {
-    this.cipher = new Cipher(...keyRingOf(keys));
-  }
+    private readonly cipher: Cipher,
+  ) {}
 
   /** Sends one request per kind, all at once. The result lacks the kinds that fail to reply. */
   async statuses(

@@ -1,6 +1,7 @@
+import { DAY_MS, HOUR_MS } from '#lib/time/units.js';
 import { millisecondsOf } from '#model/events/record-time.js';
 import type { FilePartitioning } from '#model/subscriptions/batch-settings.js';
-import { DAY_MS, folderOf, HOUR_MS, hourOf } from './layout.js';
+import { folderOf, hourOf } from './layout.js';
 import type { FileEvent } from './ports.js';
 
 /** A timestamp that is further ahead says nothing about the time of its event. */

@@ -1,7 +1,6 @@
+import { DAY_MS, HOUR_MS } from '#lib/time/units.js';
 import type { FileFormat, FilePartitioning } from '#model/subscriptions/batch-settings.js';
 
-export const HOUR_MS = 3_600_000;
-export const DAY_MS = 24 * HOUR_MS;
 /** Offsets of equal length make names sort in the order of the log. 2^53 has 16 digits. */
 const OFFSET_DIGITS = 16;
 

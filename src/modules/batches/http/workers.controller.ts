@@ -19,6 +19,7 @@ import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { KeepDigits } from '#lib/http/body-parsers.js';
 import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { JSON_BODY } from '#lib/http/json-body.js';
 import { RequestInvalid } from '#lib/http/request-errors.js';
 import { requireShallow, validationPipe } from '#lib/http/validation-pipe.js';
 import { isJsonObject } from '#lib/json/json-object.js';
@@ -118,7 +119,7 @@ export class JobWorkersController {
     );
     const rest = `"gaps":${JSON.stringify(gaps.map(gapView))},"nextOffset":${nextOffset},"done":${done}`;
     await reply
-      .type('application/json; charset=utf-8')
+      .type(JSON_BODY)
       .send(Buffer.concat([Buffer.from('{"events":['), envelopes, Buffer.from(`],${rest}}`)]));
   }
 

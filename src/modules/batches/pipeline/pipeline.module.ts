@@ -4,6 +4,7 @@ import { Module } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
 import { FilesDefinitions } from '#kits/file-settings/files-definitions.js';
+import { cipherProvider } from '#lib/config/cipher.provider.js';
 import { storageConfig } from '#lib/config/storage.config.js';
 import { Quotas } from '#lib/quota/quotas.js';
 import { DESTINATIONS, SPOOL } from '../domain/ports.js';
@@ -20,6 +21,7 @@ const openSpool = ({ dataDir }: ConfigType<typeof storageConfig>, quotas: Quotas
     { provide: SPOOL, inject: [storageConfig.KEY, Quotas], useFactory: openSpool },
     { provide: DESTINATIONS, useClass: FileDestinations },
     FilesDefinitions,
+    cipherProvider,
     MarkerStore,
   ],
   exports: [SPOOL, DESTINATIONS, FilesDefinitions],

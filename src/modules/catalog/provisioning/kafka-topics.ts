@@ -9,6 +9,7 @@ import {
   type ValidatedTopic,
 } from '#kafka/client/event-log.js';
 import { LogTopicExists, LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
+import { expecting } from '#lib/errors/error-code.js';
 import { segmentConfigs } from '../domain/segments.js';
 import { configsOfNew, type KafkaChange } from '../domain/topic-change.js';
 import type { KafkaFacts, Topic } from '../domain/topic.js';
@@ -60,7 +61,7 @@ export class KafkaTopics {
   async facts(name: string): Promise<KafkaFacts | undefined> {
     const topic = await this.admin.describeTopic(name);
     if (topic === undefined) return undefined;
-    const found = await this.configs(name);
+    const found = await this.admin.fetchTopicConfigs(name).catch(expecting(LogTopicGone));
     if (found === undefined) return undefined;
     const { configs, own } = found;
     const replicationFactor = topic.partitions[0]?.replicas.length ?? 1;
@@ -91,23 +92,17 @@ export class KafkaTopics {
 
   /** Lets Kafka check `make`. @returns the facts that the topic would have, with an empty id */
   async tryToMake(topic: Topic): Promise<KafkaFacts> {
-    try {
-      return factsOf('', await this.fallback.validateTopic(creationOf(topic)));
-    } catch (error) {
-      if (error instanceof LogTopicExists) return this.factsOfExisting(topic.name);
-      throw error;
-    }
+    const valid = await this.fallback
+      .validateTopic(creationOf(topic))
+      .catch(expecting(LogTopicExists));
+    return valid ? factsOf('', valid) : this.factsOfExisting(topic.name);
   }
 
   /** The broker's `num.partitions`, or the partitions of a topic that somebody has just created. */
   async defaultPartitions(name: string): Promise<number> {
-    try {
-      // Kafka returns -1 to a user who may not read the new topic's configs.
-      return Math.max(1, (await this.admin.validateTopic({ name })).partitions);
-    } catch (error) {
-      if (error instanceof LogTopicExists) return (await this.factsOfExisting(name)).partitions;
-      throw error;
-    }
+    const valid = await this.admin.validateTopic({ name }).catch(expecting(LogTopicExists));
+    // Kafka returns -1 to a user who may not read the new topic's configs.
+    return valid ? Math.max(1, valid.partitions) : (await this.factsOfExisting(name)).partitions;
   }
 
   /** Lets Kafka check `change`. */
@@ -132,19 +127,6 @@ export class KafkaTopics {
   async remove(name: string, kafkaTopicId: string): Promise<void> {
     const topic = await this.admin.describeTopic(name);
     if (topic?.id !== kafkaTopicId) return;
-    try {
-      await this.admin.deleteTopic(name);
-    } catch (error) {
-      if (!(error instanceof LogTopicGone)) throw error;
-    }
-  }
-
-  private async configs(name: string) {
-    try {
-      return await this.admin.fetchTopicConfigs(name);
-    } catch (error) {
-      if (error instanceof LogTopicGone) return undefined;
-      throw error;
-    }
+    await this.admin.deleteTopic(name).catch(expecting(LogTopicGone));
   }
 }

@@ -7,6 +7,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
+import { expecting } from '#lib/errors/error-code.js';
 import { messageOf } from '#lib/errors/message-of.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
@@ -34,12 +35,9 @@ export class SchemaStarts {
 
   /** Where a topic ends now. If Kafka lacks it, all its future records come later. */
   async end(name: string): Promise<RuleStart> {
-    const end = await this.positions.fixStart(name, 'latest').catch((error: unknown) => {
-      if (error instanceof TopicNotFound)
-        return { kafkaTopicId: '', offsets: {}, leaderEpochs: {} };
-      throw error;
-    });
-    return { ...end, time: this.clock.now().getTime() };
+    const end = await this.positions.fixStart(name, 'latest').catch(expecting(TopicNotFound));
+    const time = this.clock.now().getTime();
+    return { ...(end ?? { kafkaTopicId: '', offsets: {}, leaderEpochs: {} }), time };
   }
 
   /** A topic's `schemasSince` after a change of its settings. */

@@ -9,6 +9,7 @@ import { offlineOf } from '#kits/subscriptions/positions/topic-ends.js';
 import { byText, mapPage, pageOf, readPage, type Page } from '#lib/collections/paging.js';
 import { contains } from '#lib/collections/sorted-page.js';
 import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { expecting } from '#lib/errors/error-code.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import { isOfferedName } from '#model/topics/topic-name-rules.js';
 import type { Topic } from '../domain/topic.js';
@@ -36,13 +37,9 @@ export class InspectTopics {
   /** Reads a topic and refreshes it from Kafka. @throws TopicForbidden, TopicNotFound */
   async get(principal: Principal, name: string): Promise<Topic> {
     const topic = await this.stored(principal, name);
-    try {
-      return shownTo(principal, await this.reconcile.refresh(topic));
-    } catch (error) {
-      // While Kafka is down, the last known state is better than an error.
-      if (error instanceof LogUnavailable) return shownTo(principal, topic);
-      throw error;
-    }
+    const refreshed = await this.reconcile.refresh(topic).catch(expecting(LogUnavailable));
+    // While Kafka is down, the last known state is better than an error.
+    return shownTo(principal, refreshed ?? topic);
   }
 
   /**

@@ -11,6 +11,7 @@ import {
   responseItemsOf,
   type RequestedEvents,
 } from '#kits/publishing/requested-events.js';
+import { JSON_BODY } from '#lib/http/json-body.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import { writeResponse } from '../domain/write-response.js';
 import { PublishEachEvent, type PartialResult } from '../use-cases/publish-each-event.js';
@@ -78,7 +79,7 @@ export class PublishHttpRoute implements OnModuleInit {
     // Node joins text to the response's head, but writes bytes as a second chunk.
     return reply
       .code(202)
-      .header('content-type', 'application/json; charset=utf-8')
+      .header('content-type', JSON_BODY)
       .send(events.length > 1 ? json : json.toString());
   }
 }

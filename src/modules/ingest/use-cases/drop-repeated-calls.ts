@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import pLimit from 'p-limit';
 
-import { BoundedScan, peekUntil } from '#kafka/client/bounded-scan.js';
+import { BoundedScan, peekUntil, RECORDS_PER_TURN } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { partitionFor } from '#kafka/client/publish/batcher.js';
@@ -23,8 +23,6 @@ const CLOCK_SKEW_MS = 2_000;
 export const SEARCH_MS = 5_000;
 /** So that a slow partition does not use up the time of the others. */
 const PARTITIONS_AT_ONCE = 8;
-/** Other requests share the thread. */
-const RECORDS_PER_TURN = 200;
 
 /** The events of a request, with what its client says about them. */
 export interface CalledEvents {

@@ -18,6 +18,7 @@ import {
 } from '#kits/auth/read-token.dto.js';
 import { RequireScope, TakesReadToken } from '#kits/auth/require-scope.decorator.js';
 import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { JSON_BODY } from '#lib/http/json-body.js';
 import { oneOf, page } from '#lib/json/schema.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
@@ -54,8 +55,7 @@ const example: JobView = {
 };
 
 /** The use cases write the JSON, so that payloads keep their exact bytes. */
-const send = (reply: FastifyReply, json: string): void =>
-  void reply.type('application/json; charset=utf-8').send(json);
+const send = (reply: FastifyReply, json: string): void => void reply.type(JSON_BODY).send(json);
 
 /** The routes for a queue's jobs. */
 @ApiTags('queues')

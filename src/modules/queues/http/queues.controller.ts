@@ -18,6 +18,7 @@ import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subs
 import { visibleStats } from '#kits/subscriptions/visible-stats.js';
 import { acceptedTypes } from '#lib/http/accepted-types.js';
 import { KeepDigits } from '#lib/http/body-parsers.js';
+import { JSON_BODY } from '#lib/http/json-body.js';
 import { PROBLEM_JSON, problemOf } from '#lib/http/problem.js';
 import { Explain, PathExamples, type Explanation } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
@@ -44,8 +45,6 @@ import {
 } from './queues.dto.js';
 
 import * as sample from '#model/samples.js';
-
-const JSON_TYPE = 'application/json; charset=utf-8';
 
 const receipts = [sample.receipt];
 
@@ -99,7 +98,7 @@ export class QueuesController {
     const isBinary = acceptedTypes(reply.request.headers.accept).includes(BINARY_JOBS);
     const worker = { gone: gone.signal, maxBytes: MAX_RESPONSE_BYTES, isBinary };
     received = await this.receiveJobs.execute(principal, id, body, worker);
-    if (received.payloads.length === 0) void reply.type(JSON_TYPE).send(received.json);
+    if (received.payloads.length === 0) void reply.type(JSON_BODY).send(received.json);
     else sendBinary(reply, binaryParts(received));
   }
 
@@ -249,7 +248,7 @@ export class QueuesController {
     @Res() reply: FastifyReply,
   ): Promise<void> {
     const text = await this.receiveJobs.peek(principal, id, limit);
-    void reply.type(JSON_TYPE).send(text);
+    void reply.type(JSON_BODY).send(text);
   }
 
   @Get('stats')

@@ -7,6 +7,7 @@ import { ShowsPayloads } from '#kits/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { JSON_BODY } from '#lib/http/json-body.js';
 import { problemOf } from '#lib/http/problem.js';
 import type * as s from '#lib/json/schema.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
@@ -74,6 +75,6 @@ export class WaitsController {
   ): Promise<void> {
     const { queue, answers } = await this.awaitJobs.execute(principal, id, body, gone);
     const data = answers.map((answer) => viewOf(queue, answer));
-    void reply.type('application/json; charset=utf-8').send(JSON.stringify({ data }));
+    void reply.type(JSON_BODY).send(JSON.stringify({ data }));
   }
 }

@@ -11,6 +11,7 @@ import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { batched, GroupCommit } from '#lib/async/group-commit.js';
 import { sleep } from '#lib/async/wait.js';
+import { expecting } from '#lib/errors/error-code.js';
 import type { CancelResult, Rejection } from '#model/deliveries/lease-shapes.js';
 import { isUnfinished } from '#model/deliveries/public-state.js';
 import {
@@ -80,9 +81,7 @@ export class CancelJob {
     const others = [];
     for (const copy of copies) {
       // The queue's start or a change of its filter may lie between two copies.
-      const job = await open(copy).catch((error: unknown) => {
-        if (!(error instanceof JobNotFound)) throw error;
-      });
+      const job = await open(copy).catch(expecting(JobNotFound));
       if (job) others.push(await this.cancelOrFollow(principal, job, open, gone));
     }
     const hasRun = others

@@ -7,6 +7,7 @@ import { REVIEW_EVERY_MS, StatusWaiter } from '#kits/status-waits/status-waiter.
 import { provenStatus } from '#kits/subscriptions/domain/proven-status.js';
 import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
 import { WakeUp } from '#lib/async/wake-up.js';
+import { expecting } from '#lib/errors/error-code.js';
 import { Quotas } from '#lib/quota/quotas.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
@@ -122,12 +123,9 @@ export class FollowJob {
       if (lacksData) job.dataJson = '';
     };
     const show = async (status: DeliveryStatus): Promise<string> => {
-      try {
-        if (lacksData && !grant) job.dataJson = (await findAgain()).dataJson;
-      } catch (error) {
-        // The event has left the topic during the wait. The job's end is still worth a response.
-        if (!(error instanceof JobNotFound)) throw error;
-      }
+      // The event may have left the topic during the wait. The job's end is still worth a response.
+      const again = lacksData && !grant && (await findAgain().catch(expecting(JobNotFound)));
+      if (again) job.dataJson = again.dataJson;
       const present = review();
       const version = versionOf(principal, present, status);
       return (await this.show.execute(principal, present, [{ ...job, status, version }]))[0]!;

@@ -1,5 +1,5 @@
 import { Inject, Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
-import { Counter } from 'prom-client';
+import type { Counter } from 'prom-client';
 
 import { DeadLetterStore } from '#engine/persistence/dead-letter.store.js';
 import type { ReadEvent } from '#engine/runtime/read-event.js';
@@ -20,7 +20,6 @@ import { deadLetterTopicProblem } from '#model/events/dead-letter.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import { TransformFailed } from '#model/events/transform/transform.errors.js';
 import { transformFailureOf } from '#model/events/transform/transform.js';
-import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
 import { MAX_DEDUPLICATION_SECONDS, type TopicState } from '#model/topics/topic-state.js';
 import {
   copiedTenantProblem,
@@ -35,13 +34,12 @@ import {
 import { DeadLetterLoop, DeadLetterTopicInvalid } from '../domain/queues.errors.js';
 import { PullDelivery } from '../leasing/runtime/pull-delivery.js';
 import { QueueMover, type MoverPorts } from '../leasing/runtime/queue-mover.js';
+import type { Queue } from './send-outcomes.js';
 
 /** How often a mover checks, in memory, whether a retry is due. */
 const CHECK_EVERY_MS = 1_000;
 /** How long a queue without `resultSeconds` keeps the last error of a moved letter. */
 const ERROR_SECONDS = 3_600;
-
-type Queue = SubscriptionOf<'queue'>;
 
 interface Move extends Route {
   readonly mover: QueueMover;
@@ -69,12 +67,11 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
     private readonly tasks: TaskRunner,
   ) {
     this.topics = topics.indexBy(({ name }) => name);
-    this.outcomes = new Counter({
-      name: 'millrace_dead_letter_moves_total',
-      help: "Attempts to move a dead letter to its queue's dead-letter topic.",
-      labelNames: ['outcome'],
-      registers: [registry],
-    });
+    this.outcomes = registry.counter(
+      'millrace_dead_letter_moves_total',
+      "Attempts to move a dead letter to its queue's dead-letter topic.",
+      ['outcome'],
+    );
     this.count(0, 0);
   }
 

@@ -8,19 +8,17 @@ import { SubscriptionDirectory } from '#kits/subscriptions/subscription-director
 import type { PeriodicTask } from '#lib/async/periodic-task.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
 import { sleep } from '#lib/async/wait.js';
-import type { SubscriptionOf, SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { leadsBack, type Route } from '../domain/moved-event.js';
 import { PullDelivery } from '../leasing/runtime/pull-delivery.js';
 import { OutcomeStore, type Share } from '../persistence/outcome.store.js';
 import { MoveDeadLetters } from './move-dead-letters.js';
-import { SendOutcomes } from './send-outcomes.js';
+import { SendOutcomes, type Queue } from './send-outcomes.js';
 
 const SEARCH_EVERY_MS = 2_000;
 /** The pause after a small page. It lets the outcomes of many checkpoints share the next one. */
 const COLLECT_MS = 50;
 const SMALL_PAGE_CHARACTERS = 256 * 1024;
-
-type Queue = SubscriptionOf<'queue'>;
 
 interface Publisher {
   route: Route;

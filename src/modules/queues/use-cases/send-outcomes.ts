@@ -33,7 +33,7 @@ const READ_TIMEOUT_MS = 5_000;
 const READ_RECORDS = 1_000;
 const CIRCLE = 'The message is an outcome itself, and the outcome topic leads back to this queue.';
 
-type Queue = SubscriptionOf<'queue'>;
+export type Queue = SubscriptionOf<'queue'>;
 type Rows = readonly OutcomeRow[];
 type LeadsBack = (tenant: string | undefined) => boolean;
 

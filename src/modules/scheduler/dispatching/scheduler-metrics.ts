@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { Counter, Histogram } from 'prom-client';
+import { type Counter, Histogram } from 'prom-client';
 
 import { CachedReading } from '#lib/async/cached-reading.js';
 import { defineGauge, MetricsRegistry, type Sample } from '#lib/metrics/metrics-registry.js';
@@ -32,22 +32,19 @@ export class SchedulerMetrics {
   private readonly lateness: Histogram;
 
   constructor(registry: MetricsRegistry, store: DueEventStore) {
-    const registers = [registry];
-    this.published = new Counter({
-      name: 'millrace_scheduled_events_published_total',
-      help: 'Scheduled events that were published.',
-      registers,
-    });
-    this.failed = new Counter({
-      name: 'millrace_scheduled_events_failed_total',
-      help: 'Scheduled events that their topic refused when they were due.',
-      registers,
-    });
+    this.published = registry.counter(
+      'millrace_scheduled_events_published_total',
+      'Scheduled events that were published.',
+    );
+    this.failed = registry.counter(
+      'millrace_scheduled_events_failed_total',
+      'Scheduled events that their topic refused when they were due.',
+    );
     this.lateness = new Histogram({
       name: 'millrace_scheduled_event_lateness_seconds',
       help: 'From the time of a scheduled event until Kafka had it.',
       buckets: [0.05, 0.1, 0.25, 1, 5, 30, 300],
-      registers,
+      registers: [registry],
     });
     // Without Postgres the gauges end, and the readiness metrics say why.
     const reading = new CachedReading(() => store.totals().then(samplesOf));

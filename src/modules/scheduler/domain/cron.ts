@@ -2,6 +2,7 @@ import { Cron, CronDate, CronPattern } from 'croner';
 
 import { messageOf } from '#lib/errors/message-of.js';
 import { FieldInvalid } from '#lib/http/request-errors.js';
+import { DAY_MS, HOUR_MS } from '#lib/time/units.js';
 import { dialectWarning } from './cron-dialects.js';
 
 /** When a schedule runs. */
@@ -18,8 +19,6 @@ const ZONE_ABBREVIATION = /^(?!UTC|GMT)[a-z]{3}$/i;
 const MAX_LENGTH = 200;
 const FIELDS_WITH_SECONDS = 6;
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const LAST_HOUR = 23;
 
 /** By default, croner would run "30 2,14 * * *" twice in the repeated hour. */

@@ -12,6 +12,7 @@ import {
 import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { mapPage, type Page } from '#lib/collections/paging.js';
+import { JSON_BODY } from '#lib/http/json-body.js';
 import { setVersion } from '#lib/http/set-version.js';
 import { JsonWriter } from '#lib/json/json-writer.js';
 import * as s from '#lib/json/schema.js';
@@ -30,7 +31,7 @@ import {
   scheduledEventView,
   type ScheduledEventView,
 } from './scheduled-event.dto.js';
-import { JSON_BODY, viewText } from './view-text.js';
+import { viewText } from './view-text.js';
 
 const nameOf = (
   topic: string,

@@ -25,6 +25,7 @@ import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { KeepRawBody } from '#lib/http/body-parsers.js';
 import { EntityIdPipe } from '#lib/http/entity-id.js';
+import { JSON_BODY } from '#lib/http/json-body.js';
 import { setVersion, type Write } from '#lib/http/set-version.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
@@ -43,7 +44,6 @@ import {
   ScheduleQuery,
   scheduleText,
 } from './schedule.dto.js';
-import { JSON_BODY } from './view-text.js';
 
 import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';

@@ -1,6 +1,3 @@
-/** The content type of a view that is already text. */
-export const JSON_BODY = 'application/json; charset=utf-8';
-
 /**
  * A view as JSON, with `event` as it was sent. Parsing would round numbers beyond 2^53.
  * @param event the text of a JSON object

@@ -1,5 +1,5 @@
 import { Injectable, Logger } from '@nestjs/common';
-import { Counter } from 'prom-client';
+import type { Counter } from 'prom-client';
 
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -34,17 +34,15 @@ export class StoreSteps {
     private readonly dispatcher: DispatchEvents,
     registry: MetricsRegistry,
   ) {
-    this.runs = new Counter({
-      name: 'millrace_schedule_runs_total',
-      help: 'Runs of schedules that have started.',
-      registers: [registry],
-    });
-    this.skips = new Counter({
-      name: 'millrace_schedule_skips_total',
-      help: 'Times that a schedule has left out one or more runs.',
-      labelNames: ['reason'],
-      registers: [registry],
-    });
+    this.runs = registry.counter(
+      'millrace_schedule_runs_total',
+      'Runs of schedules that have started.',
+    );
+    this.skips = registry.counter(
+      'millrace_schedule_skips_total',
+      'Times that a schedule has left out one or more runs.',
+      ['reason'],
+    );
     for (const reason of ['missed', 'changed']) this.skips.inc({ reason }, 0);
   }
 

@@ -1,3 +1,5 @@
+import { jsonOf, type JsonObject } from '#lib/json/json-object.js';
+
 /** The fullest batch has about 1,000. Millions would block the process for seconds. */
 const MAX_VALUES = 1_500;
 const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
@@ -16,12 +18,8 @@ function hasTooManyValues(json: string): boolean {
 }
 
 /** The JSON object in a text; undefined: it has none, or one with more values than SQS needs. */
-export function objectIn(text: string | undefined): Readonly<Record<string, unknown>> | undefined {
+export function objectIn(text: string | undefined): JsonObject | undefined {
   if (!text?.trimStart().startsWith('{')) return undefined;
   if (text.length > MAX_VALUES && hasTooManyValues(text)) return undefined;
-  try {
-    return JSON.parse(text) as Record<string, unknown>;
-  } catch {
-    return undefined;
-  }
+  return jsonOf(text) as JsonObject | undefined;
 }

@@ -1,5 +1,4 @@
-import { Inject, Injectable } from '@nestjs/common';
-import type { ConfigType } from '@nestjs/config';
+import { Injectable } from '@nestjs/common';
 
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -9,9 +8,7 @@ import { KeyUses } from '#kits/auth/key-uses.js';
 import { KeyVerifier, PendingLookups } from '#kits/auth/key-verifier.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { secretAccessKeyOf } from '#kits/auth/secret-access-key.js';
-import { keysConfig } from '#lib/config/keys.config.js';
 import { Cipher } from '#lib/encryption/cipher.js';
-import { keyRingOf } from '#lib/encryption/key-ring.js';
 import { ownedBy, type Holder } from '#lib/quota/quota.js';
 import type { KeyState } from '#model/access/key-state.js';
 import { signingKeyOf, verifySignature, type Signature } from '../domain/signature.js';
@@ -28,18 +25,16 @@ export interface AccessKey {
 /** The API keys that have a secret access key. */
 @Injectable()
 export class AccessKeys {
-  private readonly cipher: Cipher;
   private readonly index: StateIndex<KeyState>;
   private readonly pending = new PendingLookups((id) => this.index.lookup(id));
   private readonly prepared = new WeakMap<KeyState, AccessKey>();
 
   constructor(
-    @Inject(keysConfig.KEY) settings: ConfigType<typeof keysConfig>,
+    private readonly cipher: Cipher,
     @InjectStateTable(keysState) keys: StateTable<KeyState>,
     private readonly verifier: KeyVerifier,
     private readonly uses: KeyUses,
   ) {
-    this.cipher = new Cipher(...keyRingOf(settings));
     this.index = keys.indexBy(({ id }) => id);
   }
 

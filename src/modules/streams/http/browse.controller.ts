@@ -16,6 +16,7 @@ import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { ClientGone } from '#lib/http/client-gone.decorator.js';
 import { parseFilterText } from '#lib/http/filter-text.js';
+import { JSON_BODY } from '#lib/http/json-body.js';
 import { RequestInvalid } from '#lib/http/request-errors.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Quotas } from '#lib/quota/quotas.js';
@@ -28,8 +29,6 @@ import { StreamResponder } from './stream-responder.js';
 import { BrowseQueryParameters, EventQuery, oneEvent, pageOfEvents } from './streams.dto.js';
 
 import * as sample from '#model/samples.js';
-
-const JSON_BODY = 'application/json; charset=utf-8';
 
 const stored = { ...sample.envelope, storedAt: sample.at };
 

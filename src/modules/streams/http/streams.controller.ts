@@ -6,6 +6,7 @@ import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
 import { ShowsPayloads } from '#kits/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope, TakesReadToken } from '#kits/auth/require-scope.decorator.js';
+import { JSON_BODY } from '#lib/http/json-body.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
 import * as sample from '#model/samples.js';
@@ -96,8 +97,6 @@ export class StreamsController {
       waitMs: query.waitSeconds * 1000,
       signal: gone.signal,
     });
-    await reply
-      .type('application/json; charset=utf-8')
-      .send(listBody('events', events, { cursor }, gaps));
+    await reply.type(JSON_BODY).send(listBody('events', events, { cursor }, gaps));
   }
 }

@@ -150,15 +150,12 @@ export class TopicReader implements ItemReader, SourceOwner, EventsOwner {
   }
 
   private remaining(): readonly PartitionRange[] {
-    const ranges: PartitionRange[] = [];
-    for (const { source, to } of this.parts.values())
-      ranges.push({
-        partition: source.partition,
-        from: Math.min(source.position.offset, to),
-        to,
-        leaderEpoch: source.position.leaderEpoch,
-      });
-    return ranges;
+    return Array.from(this.parts.values(), ({ source, to }) => ({
+      partition: source.partition,
+      from: Math.min(source.position.offset, to),
+      to,
+      leaderEpoch: source.position.leaderEpoch,
+    }));
   }
 
   private collect(sink: ItemSink, budget: Budget): Collected {

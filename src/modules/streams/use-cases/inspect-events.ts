@@ -12,6 +12,7 @@ import type { Principal } from '#kits/auth/principal.js';
 import { readOnce } from '#kits/schema-registry/read-once.js';
 import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
 import { DEFAULT_PAGE_LIMIT } from '#lib/collections/paging.js';
+import { expecting } from '#lib/errors/error-code.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
 import { EventNotFound } from '#model/events/topic.errors.js';
 import {
@@ -115,12 +116,8 @@ export class InspectEvents {
   ): Promise<LogRecord | undefined> {
     const ends = await this.log.admin.offsets(name, 'latest', [partition]);
     if (offset >= (ends.get(partition) ?? 0)) return undefined;
-    try {
-      return await readRecord(this.log, { topic: name, topicId: id, partition, offset }, WAIT_MS);
-    } catch (error) {
-      if (error instanceof LogOffsetOutOfRange) return undefined;
-      throw error;
-    }
+    const position = { topic: name, topicId: id, partition, offset };
+    return readRecord(this.log, position, WAIT_MS).catch(expecting(LogOffsetOutOfRange));
   }
 
   /**

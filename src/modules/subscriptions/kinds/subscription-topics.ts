@@ -10,6 +10,7 @@ import { requireTopic } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { LogPositions, type FixedStart } from '#kits/subscriptions/positions/log-positions.js';
 import type { StartPosition } from '#kits/subscriptions/positions/start-position.js';
+import { expecting } from '#lib/errors/error-code.js';
 import {
   isForCustomers,
   lacksTenant,
@@ -175,13 +176,9 @@ export class SubscriptionTopics {
 
   /** A topic that Kafka has lost counts as empty, so that it does not block the other topics. */
   private async startIn(name: TopicName, start: StartPosition): Promise<TopicStart> {
-    try {
-      return startAt(name, await this.positions.fixStart(name.topic, start));
-    } catch (error) {
-      if (!(error instanceof TopicNotFound)) throw error;
-      const kafkaTopicId = this.table.get(name.topicUid)?.kafkaTopicId ?? '';
-      return startAt(name, { kafkaTopicId, offsets: {}, leaderEpochs: {} });
-    }
+    const fixed = await this.positions.fixStart(name.topic, start).catch(expecting(TopicNotFound));
+    const kafkaTopicId = this.table.get(name.topicUid)?.kafkaTopicId ?? '';
+    return startAt(name, fixed ?? { kafkaTopicId, offsets: {}, leaderEpochs: {} });
   }
 
   private async lookUp(definition: Definition): Promise<readonly TopicName[]> {

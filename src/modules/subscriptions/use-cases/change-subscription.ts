@@ -15,6 +15,7 @@ import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import { detailsOfChange } from '#kits/telemetry/audit/changed-settings.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { requireIfMatch } from '#lib/entities/etag.js';
+import { expecting } from '#lib/errors/error-code.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
 import { requireAudience } from '#model/events/tenant-rule.js';
 import type {
@@ -125,13 +126,10 @@ export class ChangeSubscription {
     if (present === undefined || !seesSubscription(principal, present)) {
       if (principal.tenant !== null) throw new SubscriptionNotFound(id);
       requireIfMatch(options.ifMatch, undefined);
-      try {
-        const subscription = await this.creation.execute(principal, id, input, options.dryRun);
-        return { subscription, created: true };
-      } catch (error) {
-        // With two concurrent PUTs, the second one changes the subscription of the first.
-        if (!(error instanceof SubscriptionIdTaken)) throw error;
-      }
+      const creating = this.creation.execute(principal, id, input, options.dryRun);
+      // With two concurrent PUTs, the second one changes the subscription of the first.
+      const subscription = await creating.catch(expecting(SubscriptionIdTaken));
+      if (subscription) return { subscription, created: true };
     }
     const edit = () => ({ ...input, tenant: input.tenant ?? principal.tenant });
     return { subscription: await this.replace(principal, id, edit, options), created: false };
@@ -154,13 +152,9 @@ export class ChangeSubscription {
     }
     const id = generatedId(keyedId);
     const first = requireVisible(id, await this.store.findById(id), principal);
-    try {
-      const rehearsal = { ifMatch: undefined, dryRun: true };
-      const { subscription } = await this.put(principal, id, input, rehearsal);
-      if (changedFields(first, subscription).length === 0) return first;
-    } catch (error) {
-      if (!(error instanceof FieldImmutable)) throw error;
-    }
+    const rehearsal = { ifMatch: undefined, dryRun: true };
+    const put = await this.put(principal, id, input, rehearsal).catch(expecting(FieldImmutable));
+    if (put && changedFields(first, put.subscription).length === 0) return first;
     throw new AlreadyCreated(id);
   }
 

@@ -1,5 +1,5 @@
 /** The meaning of a receiver's response to a batch. */
-import { isJsonObject } from '#lib/json/json-object.js';
+import { isJsonObject, jsonOf } from '#lib/json/json-object.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import {
   headerOf,
@@ -20,12 +20,8 @@ function indexOf(entry: unknown): number {
 }
 
 function rejectionsIn(text: string, events: number): Rejections {
-  let json: Record<string, unknown> = {};
-  try {
-    if (text.trimStart().startsWith('{')) json = JSON.parse(text) as typeof json;
-  } catch {
-    return 'is not valid JSON';
-  }
+  const json = text.trimStart().startsWith('{') ? jsonOf(text) : {};
+  if (!isJsonObject(json)) return 'is not valid JSON';
   const list = json['batchItemFailures'];
   // Ignoring a misplaced list would lose the events that it names.
   if (list === undefined && /batch[-_]?item[-_]?failure/i.test(text)) {

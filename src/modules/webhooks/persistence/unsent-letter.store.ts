@@ -4,19 +4,13 @@ import { shareFloorsOf } from '#engine/persistence/floors.js';
 import { PASSED, TOPIC_ID_OF_ROW, WITH_POSITIONS } from '#engine/persistence/lane-positions.js';
 import { withSubscriptionsKept } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#kits/subscriptions/persistence/gaps.js';
+import type { SubscriptionOffset } from '#kits/subscriptions/persistence/offset-history.js';
 import { mayHaveRows } from '#lib/database/row-probe.js';
 import { NOT_SENT } from '../sending/core/expiring-events.js';
 
 /** The condition of the index `pending_records_not_sent`. */
 const UNSENT = `pending_records WHERE state = 'dead' AND error::text LIKE '{"code":"${NOT_SENT.code}"%'`;
 const EXPIRED_AT_ONCE = 1_000;
-
-interface Expired {
-  readonly subscriptionUid: string;
-  readonly topicId: string;
-  readonly partition: number;
-  readonly offset: number;
-}
 
 /** The dead letters of events that were never sent, because they waited behind an open breaker. */
 export class UnsentLetterStore {
@@ -39,7 +33,7 @@ export class UnsentLetterStore {
     return withSubscriptionsKept(this.dataSource, async (manager) => {
       await shareFloorsOf(manager, [topic]);
       // A lane that has not passed its event still needs the row, to skip it.
-      const [expired] = await manager.query<[Expired[]]>(
+      const [expired] = await manager.query<[SubscriptionOffset[]]>(
         `DELETE FROM pending_records WHERE state = 'dead' AND id = ANY (ARRAY(
            SELECT e.id FROM ${WITH_POSITIONS} WHERE e.id = ANY (ARRAY(${old})) AND ${PASSED}))
          RETURNING subscription_uid AS "subscriptionUid", ${TOPIC_ID_OF_ROW} AS "topicId",

@@ -100,13 +100,10 @@ export class OAuth2Attempts {
     { tls, timeoutMs }: WebhookTarget,
     client: OAuth2Client,
   ): AccessTokens<TokenFailure> {
-    let tokens = this.tokens.get(client);
-    if (tokens === undefined) {
+    return this.tokens.getOrInsertComputed(client, () => {
       const used = client.useClientCertificate ? tls : undefined;
-      tokens = new AccessTokens(() => this.requestToken(client, used, timeoutMs), this.clock);
-      this.tokens.set(client, tokens);
-    }
-    return tokens;
+      return new AccessTokens(() => this.requestToken(client, used, timeoutMs), this.clock);
+    });
   }
 
   /**

@@ -1,4 +1,4 @@
-import { createHash, type KeyObject } from 'node:crypto';
+import { hash, type KeyObject } from 'node:crypto';
 
 import { formsOf } from '#lib/oauth2/client-credentials.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
@@ -74,9 +74,7 @@ function tlsOf({
   if (!clientCertificate) return undefined;
   const { certificate: cert, key, ca, expiresAt } = clientCertificate;
   return {
-    id: createHash('sha256')
-      .update(JSON.stringify([subscriptionUid, cert, ca]))
-      .digest('base64'),
+    id: hash('sha256', JSON.stringify([subscriptionUid, cert, ca]), 'base64'),
     pem: { cert, key, ca: ca ?? undefined },
     expiresAt: Date.parse(expiresAt),
   };

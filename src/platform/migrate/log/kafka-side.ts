@@ -13,6 +13,7 @@ import type { ClusterOptions } from '#kafka/client/network/connection-options.js
 import type { PartitionAddress } from '#kafka/client/protocol/partition-address.js';
 import { CommittedBatches } from '#kafka/client/protocol/read-committed.js';
 import { Fetcher } from '#kafka/client/read/fetcher.js';
+import { partitionName } from '#model/log/cluster-info.js';
 import { MigrationFailed } from '../migrate.errors.js';
 
 /** The limit for one request, and for the retries of one step. */
@@ -27,9 +28,6 @@ export function assertAccepted(what: string, code: number = ErrorCode.UNKNOWN_SE
   const message = `Kafka refused ${what}: ${errorName(code)}.`;
   throw LASTING.test(errorName(code)) ? new MigrationFailed(message) : new LogUnavailable(message);
 }
-
-/** For example `orders/2`. */
-export const nameOf = ({ topic, partition }: PartitionAddress): string => `${topic}/${partition}`;
 
 /** A fetch can have thousands of batches. In an array, the garbage collector would copy them all. */
 function* only(committed: CommittedBatches, batches: Iterable<BatchView>): Generator<BatchView> {
@@ -90,7 +88,7 @@ export class KafkaSide {
 
   private async fetch(address: PartitionAddress, offset: number, split: typeof batchesIn) {
     const options = { offset, maxBytes: FETCH_BYTES, by: 'catch-up' } as const;
-    const what = `offset ${offset} of ${nameOf(address)}`;
+    const what = `offset ${offset} of ${partitionName(address)}`;
     try {
       const leader = await this.fetcher.locate(address);
       const result = await this.fetcher.fetchOne(address, leader, options);

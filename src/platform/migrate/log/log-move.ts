@@ -16,11 +16,12 @@ import {
 } from '#kafka/client/log.errors.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
 import { sleep } from '#lib/async/wait.js';
+import { partitionName } from '#model/log/cluster-info.js';
 import type { Progress } from '../../backup/copier.js';
 import { MigrationFailed } from '../migrate.errors.js';
 import { FillerTransaction, TIMEOUT_ADVICE } from './filler-transaction.js';
 import { commit, hasMembers, readGroups, type GroupOffsets } from './group-offsets.js';
-import { KafkaSide, nameOf, PATIENCE_MS } from './kafka-side.js';
+import { KafkaSide, PATIENCE_MS } from './kafka-side.js';
 import { CopyDiffers, PartitionWriter } from './partition-writer.js';
 import { copyRules, planTopic, type TopicPlan } from './plan-topic.js';
 import { canResume, endOfCopy, hasHoles, summaryOf, survey, type Survey } from './survey.js';
@@ -224,7 +225,7 @@ export class LogMove {
     const fingerprint = createHash('sha256').update(facts).digest('base64');
     // First, or the marker of a killed run could land in the new topic.
     for (const { address } of partitions.filter(hasHoles))
-      await this.fillersOf(nameOf(address)).abort();
+      await this.fillersOf(partitionName(address)).abort();
     let copy = await this.ownCopy(name);
     const ends = copy && (await admin.offsets(name, 'highWatermark'));
     const note = this.notes.get(name);
@@ -247,7 +248,7 @@ export class LogMove {
     // No writer may run on into the next attempt.
     await Promise.allSettled(copies);
     await Promise.all(copies);
-    for (const plan of partitions) this.report(nameOf(plan.address), plan.bytes);
+    for (const plan of partitions) this.report(partitionName(plan.address), plan.bytes);
     // The note comes first: with its final configs, Kafka may remove records from the copy.
     await this.note(name, { id, fingerprint, isVerified: true });
     await this.fallback.setTopicConfigs(name, afterwards);
@@ -273,7 +274,7 @@ export class LogMove {
       const range = { from: found.start, to: found.recordsEnd };
       if (found.checksum !== (await survey(this.source, address, range)).checksum)
         throw new MigrationFailed(
-          `The copy of ${nameOf(address)} has records that the original lacks at these offsets. Stop its producers, delete the topic in the new Kafka, and run the command again. ${TIMEOUT_ADVICE}`,
+          `The copy of ${partitionName(address)} has records that the original lacks at these offsets. Stop its producers, delete the topic in the new Kafka, and run the command again. ${TIMEOUT_ADVICE}`,
         );
     }
     await this.target.admin.deleteTopic(copy.name);
@@ -282,7 +283,7 @@ export class LogMove {
   private async movePartition(plan: Survey, topicId: string) {
     const { target } = this;
     const address = { ...plan.address, topicId };
-    const name = nameOf(address);
+    const name = partitionName(address);
     const next = await target.offset(address, 'highWatermark');
     const { broker } = await target.fetcher.locate(address);
     const version = await target.cluster.version(broker, 'Produce', PATIENCE_MS);

@@ -5,9 +5,10 @@ import { produceApi } from '@millrace/kafka-protocol/messages/produce.js';
 import type { BrokerConnection } from '#kafka/client/network/broker-connection.js';
 import type { PartitionAddress } from '#kafka/client/protocol/partition-address.js';
 import { FILLER } from '#kafka/client/protocol/read-committed.js';
+import { partitionName } from '#model/log/cluster-info.js';
 import { MigrationFailed } from '../migrate.errors.js';
 import { TIMEOUT_ADVICE, type FillerTransaction } from './filler-transaction.js';
-import { assertAccepted, nameOf, PATIENCE_MS, type KafkaSide } from './kafka-side.js';
+import { assertAccepted, PATIENCE_MS, type KafkaSide } from './kafka-side.js';
 import { repack, repeated, type Packed } from './repack.js';
 import { endOfCopy, hasHoles, type Survey } from './survey.js';
 
@@ -129,7 +130,7 @@ export class PartitionWriter {
     );
     this.sentBytes -= bytes.length;
     const result = responses[0]?.partitionResponses[0];
-    const what = `offset ${offset} of ${nameOf(this.address)}`;
+    const what = `offset ${offset} of ${partitionName(this.address)}`;
     if (result?.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH)
       throw new MigrationFailed(
         `Kafka has ended the transaction before ${what}. ${TIMEOUT_ADVICE}`,

@@ -1,18 +1,16 @@
 import { RecordsError } from '@millrace/kafka-protocol/records/records.errors.js';
-import type { ConfigRules } from '#kafka/client/admin/config-fallback.js';
+import type { ConfigRules, Configs } from '#kafka/client/admin/config-fallback.js';
 import { retrying } from '#kafka/client/cluster/retrying.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { UnreadableBatch } from '#kafka/client/protocol/unreadable-batch.js';
+import { USUAL_BYTES } from '#kafka/transport/connection/internal-topics.js';
+import { partitionName } from '#model/log/cluster-info.js';
 import { MigrationFailed } from '../migrate.errors.js';
-import { nameOf, type KafkaSide } from './kafka-side.js';
+import type { KafkaSide } from './kafka-side.js';
 import { survey, type Survey } from './survey.js';
 
-type Configs = Readonly<Record<string, string>>;
-
 const UNLIMITED = '9223372036854775807';
-/** Kafka's default limit. */
-const USUAL_BYTES = 1_048_588;
 /** After its start, the embedded broker needs a second to abort overdue transactions. */
 const ABORTED_WITHIN_MS = 3_000;
 
@@ -87,14 +85,14 @@ export async function planTopic(
   const partitions: Survey[] = [];
   for (const { partition } of topic.partitions) {
     const address = { topic: topic.name, topicId: topic.id, partition };
-    const onBytes = (bytes: number) => report(nameOf(address), bytes);
+    const onBytes = (bytes: number) => report(partitionName(address), bytes);
     try {
       partitions.push(await survey(source, address, { onBytes }));
     } catch (error) {
       if (!(error instanceof UnreadableBatch || error instanceof RecordsError)) throw error;
       const reason = error instanceof UnreadableBatch ? error.reason : error.message;
       throw new MigrationFailed(
-        `${nameOf(address)} has damaged records: ${reason}. Delete them, or let them expire.`,
+        `${partitionName(address)} has damaged records: ${reason}. Delete them, or let them expire.`,
       );
     }
   }

@@ -1,5 +1,5 @@
 import { keepPreviousData, queryOptions } from '@tanstack/react-query';
-import { api, type Schemas, type RequestOptions } from '../../api/client';
+import { reading, type RequestOptions, type Schemas } from '../../api/client';
 
 /** An entry of the audit log. */
 export type Entry = Schemas['AuditEntryView'];
@@ -10,7 +10,6 @@ type Choice = RequestOptions<'GET', '/v1/activity/audit'>['query'];
 export const auditQuery = (choice: Choice) =>
   queryOptions({
     queryKey: ['audit', choice],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/activity/audit', { query: { ...choice, limit: 50 }, signal }),
+    queryFn: reading('/v1/activity/audit', { query: { ...choice, limit: 50 } }),
     placeholderData: keepPreviousData,
   });

@@ -1,5 +1,5 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { api, type Schemas } from '../../api/client';
+import { reading, type Schemas } from '../../api/client';
 import { Chip, ChoiceField, Empty, PagedTable, Panel, type Column } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { formatBytes, formatCount } from '../../lib/format';
@@ -48,8 +48,7 @@ export function Slices({ id, slices: counts }: Job) {
   const query = { status: status as Slice['status'], cursor, limit };
   const slices = useQuery({
     queryKey: [QUERY_KEY, 'slices', id, query, counts],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/batch-jobs/{id}/slices', { params: { id }, query, signal }),
+    queryFn: reading('/v1/batch-jobs/{id}/slices', { params: { id }, query }),
     placeholderData: keepPreviousData,
   });
   return (
@@ -76,8 +75,7 @@ export function Files({ id, slices, offsets }: Job) {
   const query = { cursor, limit };
   const files = useQuery({
     queryKey: [QUERY_KEY, 'files', id, query, slices, offsets],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/batch-jobs/{id}/files', { params: { id }, query, signal }),
+    queryFn: reading('/v1/batch-jobs/{id}/files', { params: { id }, query }),
     placeholderData: keepPreviousData,
   });
   return (

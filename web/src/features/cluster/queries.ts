@@ -1,5 +1,5 @@
 import { queryOptions } from '@tanstack/react-query';
-import { api, type ResponseOf } from '../../api/client';
+import { reading, type ResponseOf } from '../../api/client';
 
 /** Brokers, quorum, and the numbers of partitions. */
 export type Cluster = ResponseOf<'GET', '/v1/cluster'>;
@@ -10,6 +10,6 @@ export const REFRESH_MS = 3000;
 /** The overview. */
 export const clusterQuery = queryOptions({
   queryKey: ['cluster'],
-  queryFn: ({ signal }) => api('GET', '/v1/cluster', { signal }),
+  queryFn: reading('/v1/cluster'),
   refetchInterval: REFRESH_MS,
 });

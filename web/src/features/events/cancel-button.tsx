@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import { api } from '../../api/client';
-import { ConfirmRequest, DialogButton } from '../../components';
+import { ConfirmButton } from '../../components';
 import { useSession } from '../session/session';
 import { useStoredEvent } from './event-content';
 import type { EventPosition, EventDelivery } from './queries';
@@ -28,18 +28,13 @@ export function CancelJob({ queue, job, label = 'Cancel', onResult }: Props) {
     onResult?.(state === 'running' ? RESULTS.cancelling : RESULTS.cancelled);
   }
   const words = { title: `Cancel this job in ${queue}?`, action: 'End 1 job' };
-  const ask = (close: () => void) => (
-    <ConfirmRequest danger {...words} send={send} changes="delivery" onClose={close}>
+  return (
+    <ConfirmButton label={label} danger {...words} send={send} changes="delivery">
       <p>
         The job will not start again, and any worker running it is told to stop. Other subscriptions
         still get the event.
       </p>
-    </ConfirmRequest>
-  );
-  return (
-    <DialogButton small dialog={ask}>
-      {label}
-    </DialogButton>
+    </ConfirmButton>
   );
 }
 
@@ -52,15 +47,10 @@ export function RejectJob({
   const call = { params: { id: queue, jobId }, query: { partition, offset }, body: {} };
   const send = () => api('POST', '/v1/queues/{id}/jobs/{jobId}/reject', call);
   const words = { title: `Reject this job in ${queue}?`, action: 'Reject 1 job' };
-  const ask = (close: () => void) => (
-    <ConfirmRequest danger {...words} send={send} changes="delivery" onClose={close}>
-      <p>The job becomes a dead letter, which you can retry. The next job of its key goes on.</p>
-    </ConfirmRequest>
-  );
   return (
-    <DialogButton small dialog={ask}>
-      Reject
-    </DialogButton>
+    <ConfirmButton label="Reject" danger {...words} send={send} changes="delivery">
+      <p>The job becomes a dead letter, which you can retry. The next job of its key goes on.</p>
+    </ConfirmButton>
   );
 }
 

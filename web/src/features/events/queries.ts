@@ -1,5 +1,5 @@
 import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
-import { api, type ResponseOf } from '../../api/client';
+import { api, reading, type ResponseOf } from '../../api/client';
 
 const EVENT = '/v1/topics/{topic}/events/{partition}/{offset}';
 const DELIVERIES = '/v1/topics/{topic}/events/{partition}/{offset}/deliveries';
@@ -31,7 +31,7 @@ export type SearchPage = ResponseOf<'GET', '/v1/events'>;
 export const eventQuery = (params: EventPosition, query: { raw?: true; record?: true } = {}) =>
   queryOptions({
     queryKey: ['event', params, query],
-    queryFn: ({ signal }) => api('GET', EVENT, { params, query, signal }),
+    queryFn: reading(EVENT, { params, query }),
   });
 
 /**

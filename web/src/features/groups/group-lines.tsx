@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { api } from '../../api/client';
+import { reading } from '../../api/client';
 import { Chip, EventLink, Notice, type Tone } from '../../components';
 import { isMatch } from '../events/delivery-words';
 import type { EventPosition, EventDeliveries, EventDelivery } from '../events/queries';
@@ -74,8 +74,7 @@ function LaterCulprit({ topic, partition, offset }: EventPosition) {
   const query = { partition, from: String(offset + 1), limit: 1 };
   const { data } = useQuery({
     queryKey: ['next event', topic, query],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/topics/{topic}/events', { params: { topic }, query, signal }),
+    queryFn: reading('/v1/topics/{topic}/events', { params: { topic }, query }),
     enabled: useSession().can('findEvents'),
   });
   const next = data?.data[0];

@@ -1,7 +1,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { useEffect } from 'react';
-import { api, hasStatus } from '../../api/client';
+import { hasStatus, reading } from '../../api/client';
 import {
   Button,
   CodeBlock,
@@ -24,6 +24,7 @@ import { useParam } from '../../hooks/use-param';
 import { useSteadyRows } from '../../hooks/use-steady-rows';
 import { formatCount, formatRate, plural } from '../../lib/format';
 import { pageOf, stateOf, titleOf } from '../map/boxes';
+import { mapQuery } from '../map/queries';
 import { DeadLetters, LosesAt } from '../subscriptions/health';
 import {
   FIGURE_COLUMNS,
@@ -173,11 +174,7 @@ function Topics(group: GroupDetails) {
 
 /** The topics to which a service writes, and who reads those. It is absent if the map knows none. */
 function Dependents({ id }: { id: string }) {
-  const { data: map, error } = useQuery({
-    queryKey: ['activity', 'map'],
-    queryFn: ({ signal }) => api('GET', '/v1/activity/map', { signal }),
-    refetchInterval: MAP_REFRESH_MS,
-  });
+  const { data: map, error } = useQuery({ ...mapQuery, refetchInterval: MAP_REFRESH_MS });
   if (!map) return <Failure error={error} title="Could not load what depends on it." />;
   const after = (from: string) => {
     const ids = new Set(map.edges.filter((edge) => edge.from === from).map(({ to }) => to));
@@ -278,8 +275,7 @@ function Details(group: GroupDetails) {
 function LoadedGroup({ id }: { id: string }) {
   const query = useQuery({
     queryKey: ['activity', 'group', id],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/activity/groups/{group}', { params: { group: id }, signal }),
+    queryFn: reading('/v1/activity/groups/{group}', { params: { group: id } }),
     refetchInterval: REFRESH_MS,
   });
   const isGone = hasStatus(query.error, 404);

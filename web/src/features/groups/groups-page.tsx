@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { getRouteApi } from '@tanstack/react-router';
-import { api } from '../../api/client';
+import { api, reading } from '../../api/client';
 import { Checkbox, Empty, Failure, PageHeader, SearchField } from '../../components';
 import { useSetParams } from '../../hooks/use-param';
 import { LiveList } from '../cluster/live-list';
@@ -13,7 +13,7 @@ const route = getRouteApi('/app/groups');
 function MutedPatterns() {
   const { data, error } = useQuery({
     queryKey: ['activity', 'muted patterns'],
-    queryFn: ({ signal }) => api('GET', '/v1/activity/groups', { query: { limit: 1 }, signal }),
+    queryFn: reading('/v1/activity/groups', { query: { limit: 1 } }),
   });
   return (
     <>

@@ -1,5 +1,5 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { api } from '../../api/client';
+import { reading } from '../../api/client';
 import { ListNotice, Loaded, Notice, Pager, Panel, Table } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { useSteadyRows } from '../../hooks/use-steady-rows';
@@ -36,11 +36,9 @@ export function TopicGroups({ topic }: { topic: string }) {
   const [cursor] = useParam('groups');
   const query = useQuery({
     queryKey: ['activity', 'groups', topic, cursor],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/activity/groups', {
-        query: { topic, cursor, sort: 'state', order: 'desc' },
-        signal,
-      }),
+    queryFn: reading('/v1/activity/groups', {
+      query: { topic, cursor, sort: 'state', order: 'desc' },
+    }),
     placeholderData: keepPreviousData,
     refetchInterval: REFRESH_MS,
     gcTime: 0,

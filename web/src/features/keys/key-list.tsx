@@ -2,8 +2,9 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { Empty, Menu, PagedTable, Time, type Column } from '../../components';
-import { useParam, useSetParams } from '../../hooks/use-param';
+import { useParam } from '../../hooks/use-param';
 import { curl } from '../../lib/curl';
+import { usePanel } from '../events/event-name';
 import { KeyPanel } from './key-panel';
 import { keysQuery, type Key } from './queries';
 import { RevokeDialog } from './revoke-dialog';
@@ -48,8 +49,7 @@ const columns = (revoke: (id: string) => void, cursor?: string): Column<Key>[] =
 /** All stored keys. It needs the scope `admin`. */
 export function KeyList() {
   const [cursor] = useParam('cursor');
-  const [opened] = useParam('key');
-  const setParams = useSetParams();
+  const [opened, close] = usePanel('key');
   const keys = useQuery(keysQuery(cursor));
   const [revoking, setRevoking] = useState<string>();
   const empty = cursor ? (
@@ -76,7 +76,7 @@ export function KeyList() {
         empty={empty}
       />
       {revoking && <RevokeDialog id={revoking} onClose={() => setRevoking(undefined)} />}
-      {opened && <KeyPanel id={opened} onClose={() => setParams({ key: undefined, cursor })} />}
+      {opened && <KeyPanel id={opened} onClose={close} />}
     </>
   );
 }

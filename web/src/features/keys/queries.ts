@@ -1,5 +1,5 @@
 import { queryOptions } from '@tanstack/react-query';
-import { api, type Schemas } from '../../api/client';
+import { reading, type Schemas } from '../../api/client';
 import { queryClient } from '../../api/query-client';
 
 /** A key without its secret. */
@@ -9,14 +9,14 @@ export type Key = Schemas['KeyView'];
 export const keysQuery = (cursor: string | undefined) =>
   queryOptions({
     queryKey: ['keys', cursor],
-    queryFn: ({ signal }) => api('GET', '/v1/keys', { query: { cursor, limit: 50 }, signal }),
+    queryFn: reading('/v1/keys', { query: { cursor, limit: 50 } }),
   });
 
 /** One key. */
 export const keyQuery = (id: string) =>
   queryOptions({
     queryKey: ['key', id],
-    queryFn: ({ signal }) => api('GET', '/v1/keys/{id}', { params: { id }, signal }),
+    queryFn: reading('/v1/keys/{id}', { params: { id } }),
     gcTime: 0,
   });
 
@@ -24,13 +24,13 @@ export const keyQuery = (id: string) =>
 export const peopleQuery = (cursor: string | undefined) =>
   queryOptions({
     queryKey: ['people', cursor],
-    queryFn: ({ signal }) => api('GET', '/v1/people', { query: { cursor, limit: 100 }, signal }),
+    queryFn: reading('/v1/people', { query: { cursor, limit: 100 } }),
   });
 
 /** The stage of a rotation of the encryption key. Each request asks every process. */
 export const encryptionQuery = queryOptions({
   queryKey: ['encryption'],
-  queryFn: ({ signal }) => api('GET', '/v1/encryption', { signal }),
+  queryFn: reading('/v1/encryption'),
 });
 
 /** Reloads the list after a change. */

@@ -1,6 +1,6 @@
 import { useMutation } from '@tanstack/react-query';
 import { api } from '../../api/client';
-import { Confirm, Notice } from '../../components';
+import { Confirm, confirming, Notice } from '../../components';
 import { useSession } from '../session/session';
 import { refreshKeys } from './queries';
 
@@ -23,9 +23,7 @@ export function RevokeDialog({ id, onClose, onRevoked = onClose }: Props) {
       title={`Revoke ${id}?`}
       action="Revoke the key"
       danger
-      busy={revoke.isPending}
-      error={revoke.error}
-      onConfirm={() => revoke.mutate(undefined, { onSuccess: onRevoked })}
+      {...confirming(revoke, undefined, { onSuccess: onRevoked })}
       onClose={onClose}
     >
       <p>

@@ -1,7 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { useState } from 'react';
-import { api } from '../../api/client';
 import {
   Button,
   Chip,
@@ -37,6 +36,7 @@ import { Drawing } from './drawing';
 import { around, keyOf, type Parts } from './graph';
 import { sharedPrefix } from './label';
 import './map.css';
+import { mapQuery } from './queries';
 
 const route = getRouteApi('/app/map');
 
@@ -193,11 +193,7 @@ function MapView({ map }: { map: SystemMap }) {
 }
 
 function LoadedMap() {
-  const query = useQuery({
-    queryKey: ['activity', 'map'],
-    queryFn: ({ signal }) => api('GET', '/v1/activity/map', { signal }),
-    refetchInterval: REFRESH_MS,
-  });
+  const query = useQuery({ ...mapQuery, refetchInterval: REFRESH_MS });
   return (
     <Loaded query={query} what="the map">
       {(map) => <MapView map={map} />}

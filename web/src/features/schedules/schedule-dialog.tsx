@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { api, getWithETag, requireNew, type Schemas } from '../../api/client';
+import { api, getWithETag, requireNew, type Schemas, type Tagged } from '../../api/client';
 import { explain } from '../../api/explain';
 import {
   ConfirmRequest,
@@ -66,10 +66,7 @@ function Preview({ draft }: { draft: Draft }) {
 }
 
 /** Creates a schedule, or changes the stored one if nobody else has done so meanwhile. */
-export function ScheduleDialog({
-  stored,
-  onClose,
-}: Closable & { stored?: { body: Schedule; etag: string } }) {
+export function ScheduleDialog({ stored, onClose }: Closable & { stored?: Tagged<Schedule> }) {
   const { tenant } = useSession();
   const { draft, field } = useDraft(draftOf(stored?.body));
   async function send() {
@@ -133,9 +130,7 @@ export function EditScheduleDialog({ schedule, onClose }: Closable & { schedule:
   if (version.data) return <ScheduleDialog stored={version.data} onClose={onClose} />;
   return (
     <Dialog wide title={`Edit ${schedule.id}`} onClose={onClose}>
-      <Loaded query={version} what="the schedule">
-        {() => null}
-      </Loaded>
+      <Loaded query={version} what="the schedule" />
     </Dialog>
   );
 }

@@ -1,6 +1,6 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { api } from '../../api/client';
+import { api, reading } from '../../api/client';
 import {
   Chip,
   ConfirmRequest,
@@ -18,8 +18,9 @@ import {
   type Column,
   type Tone,
 } from '../../components';
-import { useParam, useSetParams } from '../../hooks/use-param';
+import { useParam } from '../../hooks/use-param';
 import { curl } from '../../lib/curl';
+import { PanelLink, usePanel } from '../events/event-name';
 import { useSession } from '../session/session';
 import { PublishersPage } from '../topics/publishers-page';
 import { addressOf, QUERY_KEY, Runs, type Schedule } from './schedule';
@@ -176,13 +177,9 @@ const COLUMNS: Column<Schedule>[] = [
     cell: ({ uid, id, tenant, topic }) => (
       <Name
         title={
-          <Link
-            to="/schedules"
-            search={(old: object) => ({ ...old, schedule: uid })}
-            resetScroll={false}
-          >
+          <PanelLink param="schedule" value={uid}>
             {id}
-          </Link>
+          </PanelLink>
         }
         detail={tenant}
         below={<TopicLink topic={topic} />}
@@ -220,12 +217,10 @@ function Schedules() {
   const [cursor] = useParam('cursor');
   const schedules = useQuery({
     queryKey: [QUERY_KEY, topic, cursor],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/schedules', { query: { topic, cursor, limit: 25 }, signal }),
+    queryFn: reading('/v1/schedules', { query: { topic, cursor, limit: 25 } }),
     placeholderData: keepPreviousData,
   });
-  const [openedUid] = useParam('schedule');
-  const setParams = useSetParams();
+  const [openedUid, close] = usePanel('schedule');
   const opened = schedules.data?.data.find(({ uid }) => uid === openedUid);
   return (
     <>
@@ -238,12 +233,7 @@ function Schedules() {
         selectedKey={openedUid}
         empty={topic || cursor ? <Empty title="No schedules found." /> : <NoSchedules />}
       />
-      {opened && (
-        <SchedulePanel
-          schedule={opened}
-          onClose={() => setParams({ schedule: undefined, cursor })}
-        />
-      )}
+      {opened && <SchedulePanel schedule={opened} onClose={close} />}
     </>
   );
 }

@@ -1,6 +1,6 @@
 import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
-import { api, type Schemas } from '../../api/client';
+import { api, type Schemas, type Tagged } from '../../api/client';
 import {
   ConfirmRequest,
   JsonEditor,
@@ -66,7 +66,7 @@ function bodyOf(draft: ReturnType<typeof draftOf>): Schemas['SourceBody'] {
 }
 
 /** Creates a source, or changes one if nobody else has done so meanwhile. No secret is ever shown. */
-export function SourceDialog(props: Closable & { stored?: { body: Source; etag: string } }) {
+export function SourceDialog(props: Closable & { stored?: Tagged<Source> }) {
   // The tag must stay that of the version in the form.
   const [stored] = useState(props.stored);
   const { draft, field } = useDraft(draftOf(stored?.body));

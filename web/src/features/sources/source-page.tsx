@@ -1,6 +1,13 @@
 import { useQuery } from '@tanstack/react-query';
 import { getRouteApi, useNavigate } from '@tanstack/react-router';
-import { api, getWithETag, MillraceError, type Schemas } from '../../api/client';
+import {
+  api,
+  getWithETag,
+  MillraceError,
+  reading,
+  type Schemas,
+  type Tagged,
+} from '../../api/client';
 import { queryClient } from '../../api/query-client';
 import {
   Button,
@@ -45,8 +52,7 @@ function Refusals({ id, refused }: Source) {
   const [cursor] = useParam('cursor');
   const refusals = useQuery({
     queryKey: [QUERY_KEY, 'refusals', id, cursor],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/sources/{id}/refusals', { params: { id }, query: { cursor }, signal }),
+    queryFn: reading('/v1/sources/{id}/refusals', { params: { id }, query: { cursor } }),
   });
   const totals = Object.entries(refused).map(([name, count]) => `${formatCount(count)} ${name}`);
   return (
@@ -112,7 +118,7 @@ function Details(source: Source) {
   );
 }
 
-function Actions({ stored }: { stored: { body: Source; etag: string } }) {
+function Actions({ stored }: { stored: Tagged<Source> }) {
   const { id } = stored.body;
   const navigate = useNavigate();
   const { can } = useSession();

@@ -1,6 +1,6 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { api } from '../../api/client';
+import { reading } from '../../api/client';
 import { Empty, Name, PagedTable, Time, TopicLink, type Column } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { curl } from '../../lib/curl';
@@ -50,8 +50,7 @@ function Sources() {
   const [cursor] = useParam('cursor');
   const sources = useQuery({
     queryKey: [QUERY_KEY, 'list', topic, cursor],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/sources', { query: { topic, cursor, limit: 50, sort: 'health' }, signal }),
+    queryFn: reading('/v1/sources', { query: { topic, cursor, limit: 50, sort: 'health' } }),
     placeholderData: keepPreviousData,
   });
   return (

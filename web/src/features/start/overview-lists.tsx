@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { api } from '../../api/client';
+import { reading } from '../../api/client';
 import { Chip, Name, NONE, Time, TopicLink, type Column } from '../../components';
 import { formatCount, formatRelative } from '../../lib/format';
 import { GroupChip, GroupLink, StoppedAt, type Group } from '../groups/group';
@@ -64,12 +64,10 @@ function Reason({ id, kind, health }: Concern) {
   const enabled = useSession().can('readOutcomes') && isOfHandler;
   const { data } = useQuery({
     queryKey: ['activity', 'commonest failure', id],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/subscriptions/{id}/failure-groups', {
-        params: { id },
-        query: { limit: 1 },
-        signal,
-      }),
+    queryFn: reading('/v1/subscriptions/{id}/failure-groups', {
+      params: { id },
+      query: { limit: 1 },
+    }),
     enabled,
     refetchInterval: FAILURES_REFRESH_MS,
   });

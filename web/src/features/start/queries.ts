@@ -1,5 +1,5 @@
 import { keepPreviousData, queryOptions } from '@tanstack/react-query';
-import { api, type ResponseOf } from '../../api/client';
+import { reading, type ResponseOf } from '../../api/client';
 
 /** What flows, fails and lags. */
 export type Overview = ResponseOf<'GET', '/v1/activity/overview'>;
@@ -14,7 +14,7 @@ export const REFRESH_MS = 3000;
 /** The overview, kept current. */
 export const overviewQuery = queryOptions({
   queryKey: ['activity', 'overview'],
-  queryFn: ({ signal }) => api('GET', '/v1/activity/overview', { signal }),
+  queryFn: reading('/v1/activity/overview'),
   refetchInterval: REFRESH_MS,
 });
 
@@ -26,7 +26,7 @@ export const seriesQuery = (query: {
 }) =>
   queryOptions({
     queryKey: ['activity', 'series', query],
-    queryFn: ({ signal }) => api('GET', '/v1/activity/series', { query, signal }),
+    queryFn: reading('/v1/activity/series', { query }),
     refetchInterval: REFRESH_MS * Math.ceil(query.rangeSeconds / 3600),
     placeholderData: keepPreviousData,
   });

@@ -1,5 +1,5 @@
 import { queryOptions } from '@tanstack/react-query';
-import { api, type Schemas } from '../../api/client';
+import { reading, type Schemas } from '../../api/client';
 
 /** A subscription as Millrace returns it. */
 export type Subscription = Schemas['SubscriptionView'];
@@ -8,5 +8,5 @@ export type Subscription = Schemas['SubscriptionView'];
 export const subscriptionQuery = (id: string) =>
   queryOptions({
     queryKey: ['subscriptions', id],
-    queryFn: ({ signal }) => api('GET', '/v1/subscriptions/{id}', { params: { id }, signal }),
+    queryFn: reading('/v1/subscriptions/{id}', { params: { id } }),
   });

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
-import { api, MillraceError } from '../../api/client';
+import { api, MillraceError, reading } from '../../api/client';
 import {
   Crumb,
   deleteAction,
@@ -102,7 +102,7 @@ function HiddenEndpoints({ id, health }: Tenant) {
   const query = { tenant: id, kind: 'webhook', limit: 1 } as const;
   const { data } = useQuery({
     queryKey: [QUERY_KEY, 'endpoints', id, health?.endpoints],
-    queryFn: ({ signal }) => api('GET', '/v1/activity/subscriptions', { query, signal }),
+    queryFn: reading('/v1/activity/subscriptions', { query }),
     enabled: useSession().tenant !== null,
   });
   if (!data || !health || data.total >= health.endpoints) return null;
@@ -119,13 +119,12 @@ function LastDeliveries({ id }: { id: string }) {
   const query = { tenant: id, limit: LAST_DELIVERIES };
   const attempts = useQuery({
     queryKey: [QUERY_KEY, 'attempts', id],
-    queryFn: ({ signal }) => api('GET', '/v1/activity/attempts', { query, signal }),
+    queryFn: reading('/v1/activity/attempts', { query }),
   });
   // Without it, the rows show the subscriptions' ids.
   const subscriptions = useQuery({
     queryKey: [QUERY_KEY, 'subscriptions', id],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/activity/subscriptions', { query: { tenant: id }, signal }),
+    queryFn: reading('/v1/activity/subscriptions', { query: { tenant: id } }),
   });
   const titles = new Map(subscriptions.data?.data.map((row) => [row.id, titleOf(row)]));
   return (

@@ -1,6 +1,6 @@
 import { keepPreviousData, useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
-import { api, MillraceError } from '../../api/client';
+import { api, MillraceError, reading } from '../../api/client';
 import {
   Confirm,
   confirming,
@@ -70,8 +70,7 @@ export function AdoptableTopics({ q }: { q: string | undefined }) {
   const { topics, subscriptions } = useSession();
   const { data, error, refetch } = useQuery({
     queryKey: ['topics', 'adoptable', q],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/adoptable-topics', { query: { q, limit: SHOWN }, signal }),
+    queryFn: reading('/v1/adoptable-topics', { query: { q, limit: SHOWN } }),
     enabled: useChangesCatalog() && topics === null && subscriptions === null,
     placeholderData: keepPreviousData,
     gcTime: 0,

@@ -1,6 +1,6 @@
 import { queryOptions } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
-import { api, type RequestOptions } from '../../api/client';
+import { api, reading, type RequestOptions } from '../../api/client';
 import { useSession } from '../session/session';
 import type { EventPage } from './event-page';
 
@@ -19,7 +19,7 @@ export function useChangesCatalog(): boolean {
 export const topicQuery = (topic: string) =>
   queryOptions({
     queryKey: ['topic', topic],
-    queryFn: ({ signal }) => api('GET', '/v1/topics/{topic}', { params: { topic }, signal }),
+    queryFn: reading('/v1/topics/{topic}', { params: { topic } }),
   });
 
 /** Reads a page of events. Needs the ability `findEvents`. */

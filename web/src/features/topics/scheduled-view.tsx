@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
-import { api, type Schemas } from '../../api/client';
+import { api, reading, type Schemas } from '../../api/client';
 import {
   Button,
   Chip,
@@ -155,8 +155,7 @@ export function ScheduledEvents({ topic, empty }: { topic: string; empty: ReactN
   const query = { cursor, status: status as 'waiting' | 'failed' | undefined, limit: 50 };
   const events = useQuery({
     queryKey: [QUERY_KEY, topic, query],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/topics/{topic}/scheduled-events', { params: { topic }, query, signal }),
+    queryFn: reading('/v1/topics/{topic}/scheduled-events', { params: { topic }, query }),
   });
   return (
     <>

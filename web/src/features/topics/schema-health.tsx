@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { api } from '../../api/client';
+import { reading } from '../../api/client';
 import { Failure, Notice } from '../../components';
 import { Message } from '../labels/message';
 
@@ -7,8 +7,7 @@ import { Message } from '../labels/message';
 export function SchemaHealth({ topic }: { topic: string }) {
   const { data, error, refetch } = useQuery({
     queryKey: ['topic', topic, 'schema-faults'],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/topics/{topic}/schema-faults', { params: { topic }, signal }),
+    queryFn: reading('/v1/topics/{topic}/schema-faults', { params: { topic } }),
   });
   if (data?.health.state !== 'faulty')
     return <Failure title="Could not load the schema faults." error={error} onRetry={refetch} />;

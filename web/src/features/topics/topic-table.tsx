@@ -1,13 +1,12 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import type { ResponseOf, Schemas } from '../../api/client';
+import type { ResponseOf } from '../../api/client';
 import { ListNotice, NONE, Sparkline, Table, type Column } from '../../components';
 import { useSteadyRows } from '../../hooks/use-steady-rows';
 import { formatBytes, formatCompact, formatCount } from '../../lib/format';
 import { TopicBadges } from './topic-badges';
-import { checkingOf, retentionOf } from './topic-words';
+import { checkingOf, retentionOf, type Topic } from './topic-words';
 
-type Topic = Schemas['TopicView'];
 type Figures = ResponseOf<'GET', '/v1/activity/topics'>['data'][number];
 type Row = Figures & Partial<Pick<Topic, 'status'>>;
 

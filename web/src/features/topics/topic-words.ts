@@ -1,7 +1,7 @@
 import type { Schemas } from '../../api/client';
 import { formatBytes, formatSeconds } from '../../lib/format';
 
-type Topic = Schemas['TopicView'];
+export type Topic = Schemas['TopicView'];
 
 /** Completes "keeps events …". */
 export function retentionOf(

@@ -1,7 +1,7 @@
 import './topics.css';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useSearch } from '@tanstack/react-router';
-import { api, type RequestOptions } from '../../api/client';
+import { api, reading, type RequestOptions } from '../../api/client';
 import { steadyPageQuery } from '../../api/steady-page';
 import {
   CreateButton,
@@ -38,8 +38,7 @@ const useFigures = (query: FiguresQuery, enabled: boolean) =>
 const useCatalog = (query: { q?: string; cursor?: string }) =>
   useQuery({
     queryKey: ['topics', 'page', query],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/topics', { query: { ...query, limit: LARGEST_PAGE }, signal }),
+    queryFn: reading('/v1/topics', { query: { ...query, limit: LARGEST_PAGE } }),
     placeholderData: keepPreviousData,
     gcTime: 0,
   });

@@ -8,8 +8,9 @@ import {
   Table,
   type Column,
 } from '../../components/portable';
+import { mentions } from '../../lib/search-text';
 import { hrefWith, setParams, useRoute } from '../route';
-import { mentions, useCatalogue, type TypeSummary } from './queries';
+import { useCatalogue, type TypeSummary } from './queries';
 import { TypePanel } from './type-panel';
 
 const NAME: Column<TypeSummary> = {

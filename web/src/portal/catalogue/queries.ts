@@ -26,7 +26,3 @@ export const useEventType = (type: string): UseQueryResult<EventType> =>
     queryFn: () => api('GET', '/v1/portal/event-types/{type}', { params: { type } }),
     staleTime: FRESH_MS,
   });
-
-/** Whether a type's name or description contains a text. */
-export const mentions = (each: Pick<TypeSummary, 'type' | 'description'>, text: string): boolean =>
-  `${each.type} ${each.description}`.toLowerCase().includes(text.trim().toLowerCase());

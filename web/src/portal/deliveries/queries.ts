@@ -1,5 +1,6 @@
 import type { ResponseOf } from '@millrace/client';
 import { keepPreviousData, useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { MESSAGE_ID } from '../../lib/search-text';
 import { REFRESH_MS } from '../endpoints/queries';
 import { firstFindings } from '../model/first-findings';
 import { api } from '../session';
@@ -34,7 +35,6 @@ export interface Filter {
   readonly until?: string;
 }
 
-const MESSAGE_ID = /^msg_[a-z2-7]{26}$/;
 const PAGE_SIZE = 25;
 /** A list spends at most about a tenth of its time on refreshing. */
 const REST_FACTOR = 10;

@@ -1,6 +1,13 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import { Checkbox, Confirm, Loaded, TextField, type Closable } from '../../components/portable';
+import {
+  Checkbox,
+  Confirm,
+  confirming,
+  Loaded,
+  TextField,
+  type Closable,
+} from '../../components/portable';
 import { useOnce } from '../../hooks/use-once';
 import { useCatalogue } from '../catalogue/queries';
 import { hrefOf, navigate } from '../route';
@@ -100,9 +107,7 @@ export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: En
       title={endpoint ? 'Edit endpoint' : 'Add an endpoint'}
       action={endpoint ? 'Save' : 'Add endpoint'}
       disabled={!catalogue.data}
-      busy={save.isPending}
-      error={save.error}
-      onConfirm={() => save.mutate(undefined, { onSuccess })}
+      {...confirming(save, undefined, { onSuccess })}
       onClose={onClose}
     >
       <TextField

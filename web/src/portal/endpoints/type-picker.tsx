@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import { Button, Checkbox, SearchInput } from '../../components/portable';
-import { mentions, type TypeSummary } from '../catalogue/queries';
+import { mentions } from '../../lib/search-text';
+import { type TypeSummary } from '../catalogue/queries';
 import { covers, isPattern, patternsOf } from '../model/type-patterns';
 
 interface Props {

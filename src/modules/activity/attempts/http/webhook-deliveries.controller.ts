@@ -14,6 +14,7 @@ import { hasAnyScope } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { JSON_BODY } from '#lib/http/json-body.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Quotas } from '#lib/quota/quotas.js';
 import * as sample from '#model/samples.js';
@@ -28,8 +29,6 @@ import {
   deliverySchema,
   WebhookDeliveriesQuery,
 } from './delivery.dto.js';
-
-const JSON_TYPE = 'application/json; charset=utf-8';
 
 const { type, eventId, messageId, partition, offset, error } = attemptExample;
 const example = {
@@ -89,7 +88,7 @@ export class WebhookDeliveriesController {
     const items = data.map((each) =>
       deliveryJson(each, hasAnyScope(principal, 'consume', 'browse')),
     );
-    await reply.type(JSON_TYPE).send(`{"data":[${items.join()}],${JSON.stringify(rest).slice(1)}`);
+    await reply.type(JSON_BODY).send(`{"data":[${items.join()}],${JSON.stringify(rest).slice(1)}`);
   }
 
   @Get(':deliveryId')
@@ -131,7 +130,7 @@ export class WebhookDeliveriesController {
       this.getDelivery.byId(principal, id, { ...query, id: deliveryId }),
     );
     await reply
-      .type(JSON_TYPE)
+      .type(JSON_BODY)
       .send(deliveryJson(found, hasAnyScope(principal, 'consume', 'browse')));
   }
 }

@@ -10,6 +10,7 @@ import { TransportCore } from '#kafka/transport/transport-core.js';
 import { chunksOf } from '#lib/collections/chunks-of.js';
 import { attemptsConfig } from '#lib/config/attempts.config.js';
 import { storageConfig } from '#lib/config/storage.config.js';
+import { expecting } from '#lib/errors/error-code.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { retentionOf, type Retention } from '../domain/retention.js';
@@ -47,14 +48,10 @@ export class GetRetention {
 
   /** It asks Kafka, because only Kafka knows the segments of an adopted topic. */
   private async secondsIn(topic: string): Promise<number> {
-    try {
-      const configs = await this.core.log.admin.topicConfigs(topic);
-      const retentionMs = Number(configs['retention.ms'] ?? -1);
-      if (retentionMs < 0 || configs['cleanup.policy'] === 'compact') return Infinity;
-      return (retentionMs + Number(configs['segment.ms'] ?? SEGMENT_MS) + CHECK_MS) / 1_000;
-    } catch (error) {
-      if (error instanceof LogTopicGone) return 0;
-      throw error;
-    }
+    const configs = await this.core.log.admin.topicConfigs(topic).catch(expecting(LogTopicGone));
+    if (configs === undefined) return 0;
+    const retentionMs = Number(configs['retention.ms'] ?? -1);
+    if (retentionMs < 0 || configs['cleanup.policy'] === 'compact') return Infinity;
+    return (retentionMs + Number(configs['segment.ms'] ?? SEGMENT_MS) + CHECK_MS) / 1_000;
   }
 }

@@ -1,5 +1,5 @@
 import { Injectable, Logger } from '@nestjs/common';
-import { Counter } from 'prom-client';
+import type { Counter } from 'prom-client';
 
 import type { LogSlice } from '#kafka/client/event-log.js';
 import { ContractViolated } from '#kafka/transport/transport.errors.js';
@@ -35,11 +35,10 @@ export class StoreReports {
     private readonly expiry: ExpireAttempts,
     registry: MetricsRegistry,
   ) {
-    this.rejected = new Counter({
-      name: 'millrace_reports_rejected_total',
-      help: 'Records in the topic of attempts that were skipped as forged or malformed.',
-      registers: [registry],
-    });
+    this.rejected = registry.counter(
+      'millrace_reports_rejected_total',
+      'Records in the topic of attempts that were skipped as forged or malformed.',
+    );
   }
 
   /**

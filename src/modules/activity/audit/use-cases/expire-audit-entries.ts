@@ -1,6 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
-import { Counter } from 'prom-client';
+import type { Counter } from 'prom-client';
 
 import { TaskRunner } from '#lib/async/task-runner.js';
 import { maxBy } from '#lib/collections/max-by.js';
@@ -31,11 +31,10 @@ export class ExpireAuditEntries {
     registry: MetricsRegistry,
     private readonly tasks: TaskRunner,
   ) {
-    this.dropped = new Counter({
-      name: 'millrace_audit_entries_dropped_total',
-      help: 'Entries of the audit log that were deleted early, because of MILLRACE_AUDIT_ENTRIES.',
-      registers: [registry],
-    });
+    this.dropped = registry.counter(
+      'millrace_audit_entries_dropped_total',
+      'Entries of the audit log that were deleted early, because of MILLRACE_AUDIT_ENTRIES.',
+    );
   }
 
   /**

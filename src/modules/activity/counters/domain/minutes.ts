@@ -1,4 +1,4 @@
-export const MINUTE_MS = 60_000;
+import { MINUTE_MS } from '#lib/time/units.js';
 
 /** How long counters are kept. */
 export const KEPT_MINUTES = 720;

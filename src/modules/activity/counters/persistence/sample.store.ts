@@ -4,9 +4,9 @@ import { DataSource } from 'typeorm';
 
 import { columnsOf } from '#lib/database/columns-of.js';
 import { expendable } from '#lib/database/failover/writes.js';
+import { MINUTE_MS } from '#lib/time/units.js';
 import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
 import type { Increments } from '../domain/counts.js';
-import { MINUTE_MS } from '../domain/minutes.js';
 import type { TopicEnds } from '../domain/topic-growth.js';
 import { addCounts } from './add-counts.js';
 

@@ -5,8 +5,9 @@ import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
+import { MINUTE_MS } from '#lib/time/units.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { MINUTE_MS, minuteOf, OVERVIEW_MINUTES, startOf } from '../domain/minutes.js';
+import { minuteOf, OVERVIEW_MINUTES, startOf } from '../domain/minutes.js';
 import { CounterStore } from '../persistence/counter.store.js';
 import { SampleTopics } from './sample-topics.js';
 

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import pLimit from 'p-limit';
 
+import { RECORDS_PER_TURN } from '#kafka/client/bounded-scan.js';
 import type { EventLog, OffsetAt, TopicDescription } from '#kafka/client/event-log.js';
 import { LogError, LogOffsetOutOfRange, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { OffsetRange } from '#kafka/client/offset-ranges.js';
@@ -19,8 +20,6 @@ const PHASE_WITHIN_MS = 10_000;
 const PARALLEL_REQUESTS = 8;
 /** To bound the memory, further partitions drop their first records until it is their turn. */
 const BUFFERED_PARTITIONS = 32;
-/** Deliveries share the thread. */
-const RECORDS_PER_TURN = 200;
 
 /** What to search for. */
 export interface SearchTask<Found> {

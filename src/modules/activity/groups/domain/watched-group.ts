@@ -1,5 +1,5 @@
 /** A consumer group in all registered topics, and when people should hear of it. Pure. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 import type { GroupInfo, ListedGroup } from '#model/log/cluster-info.js';
 import {
@@ -69,10 +69,7 @@ export function sentenceOf({ type, group, trouble }: GroupIncident): string {
 
 /** A group's id can be any text of any length, so rows use a hash of it in the form of a UUID. */
 export const uidOfGroup = (id: string): string =>
-  createHash('sha256')
-    .update(id)
-    .digest('hex')
-    .replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
+  hash('sha256', id).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
 
 /** How much a state needs attention. */
 export const severityOf = (state: GroupState | null): number =>

@@ -17,6 +17,7 @@ import {
   type ColumnOf,
   type PageRequest,
 } from '#lib/collections/sorted-page.js';
+import { expecting } from '#lib/errors/error-code.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { GroupInfo, GroupsInfo } from '#model/log/cluster-info.js';
@@ -217,13 +218,8 @@ export class ShowGroups {
   /** Asks Kafka for all groups. Without an answer, the samples are still worth showing. */
   private async ask(isNeeded: boolean): Promise<{ live?: GroupsInfo; doubts: readonly string[] }> {
     if (!isNeeded) return { doubts: [] };
-    try {
-      const live = await this.kafka.everything.get();
-      return { live, doubts: omissionsOf(live) };
-    } catch (error) {
-      if (!(error instanceof LogUnavailable)) throw error;
-      return { doubts: [NO_ANSWER] };
-    }
+    const live = await this.kafka.everything.get().catch(expecting(LogUnavailable));
+    return live ? { live, doubts: omissionsOf(live) } : { doubts: [NO_ANSWER] };
   }
 
   private async recent() {

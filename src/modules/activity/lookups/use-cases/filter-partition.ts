@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 
-import { BoundedScan, peekUntil } from '#kafka/client/bounded-scan.js';
+import { BoundedScan, peekUntil, RECORDS_PER_TURN } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import type { OffsetRange } from '#kafka/client/offset-ranges.js';
 import { readOnce } from '#kits/schema-registry/read-once.js';
@@ -20,8 +20,6 @@ const MIN_PARTITION_TAIL_BYTES = 32 * 1024;
 const MIN_TAIL_EVENTS = 16;
 /** Ends a read that waits for offsets which the log has lost meanwhile. */
 const READ_WITHIN_MS = 30_000;
-/** Deliveries share the thread. */
-const RECORDS_PER_TURN = 200;
 
 /** Brings the filters of one partition in line with its log. */
 @Injectable()

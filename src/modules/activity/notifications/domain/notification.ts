@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { alertText, titleOf } from '#kits/subscriptions/domain/alert-text.js';
 import { healthOf } from '#kits/subscriptions/domain/health.js';
 import { describeFailover } from '#lib/text/describe-failover.js';
+import { MINUTE_MS } from '#lib/time/units.js';
 import type { ExpiringKey } from '#model/access/key-state.js';
 import type { DeadLettersAdded } from '#model/deliveries/backlog.js';
 import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
@@ -49,7 +50,6 @@ export type Incident =
 
 const EXPIRED = 'are older than MILLRACE_FAILURES_SECONDS. Millrace deletes';
 const UUID_DIGITS = 32;
-const MINUTE_MS = 60_000;
 const FREQUENT_TYPES: ReadonlySet<Incident['type']> = new Set([
   'scheduled-event.failed',
   'schedule.failed',

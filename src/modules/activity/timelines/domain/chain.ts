@@ -69,8 +69,7 @@ export class Chain {
       }
     }
     if (correlationId !== this.correlationId || this.cut.has(entry.tenant)) return;
-    if (!this.byTenant.has(entry.tenant)) this.byTenant.set(entry.tenant, []);
-    this.byTenant.get(entry.tenant)!.push(entry);
+    this.byTenant.getOrInsert(entry.tenant, []).push(entry);
     this.weight += weightOf([entry]);
     while (this.weight > this.capacity) this.cutLargest();
   }

@@ -1,11 +1,10 @@
 import type { StartPosition } from '#kits/subscriptions/positions/start-position.js';
+import { MIB } from '#lib/quota/units.js';
 import { isShownTo } from '#model/events/codec/event-view.js';
 import { compileFilter, type EventPredicate } from '#model/events/filter/compile-filter.js';
 import { batchLimits, type FilesSettings } from '#model/subscriptions/batch-settings.js';
 import type { FilterExpression } from '#model/subscriptions/subscription-state.js';
 import type { FolderOwner } from '../ports.js';
-
-const MIB = 1024 * 1024;
 
 /** The ranges and defaults of a job's settings. */
 export const jobLimits = {

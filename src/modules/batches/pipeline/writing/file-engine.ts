@@ -7,6 +7,7 @@ import { coalesced } from '#lib/async/coalesced.js';
 import { forEachYielding } from '#lib/async/for-each-yielding.js';
 import { Semaphore } from '#lib/async/semaphore.js';
 import { throttledWarning } from '#lib/logging/throttled-warning.js';
+import { partitionName } from '#model/log/cluster-info.js';
 import type { TopicPartition } from '#model/log/log-record.js';
 import type { Destinations } from '../../domain/ports.js';
 import { PartitionWriter } from './partition-writer.js';
@@ -71,8 +72,6 @@ interface Assigned extends TopicPartition {
   /** The floor that Kafka has. */
   mirrored?: number;
 }
-
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}/${partition}`;
 
 /** Runs a writer for each batch subscription in each partition that the group assigns to it. */
 export class FileEngine implements PartitionGroupListener {
@@ -178,7 +177,7 @@ export class FileEngine implements PartitionGroupListener {
     return forEachYielding(
       partitions,
       (given) => {
-        this.assigned.set(nameOf(given), { ...given });
+        this.assigned.set(partitionName(given), { ...given });
         for (const writers of this.on(given)) writers.start(given.partition);
       },
       () => this.stopped,
@@ -186,7 +185,7 @@ export class FileEngine implements PartitionGroupListener {
   }
 
   async onRevoked(partitions: readonly TopicPartition[]): Promise<void> {
-    for (const taken of partitions) this.assigned.delete(nameOf(taken));
+    for (const taken of partitions) this.assigned.delete(partitionName(taken));
     await Promise.all(
       partitions.flatMap((taken) => this.on(taken).map((each) => each.stop(taken.partition))),
     );

@@ -1,9 +1,10 @@
 import * as fc from 'fast-check';
 
 import { unpackRanges } from '#kits/telemetry/attempt-log/attempt-ranges.js';
+import { HOUR_MS } from '#lib/time/units.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import { cases } from '../../../../../test/support/property-cases.js';
-import { folderOf, HOUR_MS } from '../../domain/layout.js';
+import { folderOf } from '../../domain/layout.js';
 import { until, WriterSimulation } from './testing/writer-simulation.js';
 
 type Happening =

@@ -1,7 +1,8 @@
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { Semaphore } from '#lib/async/semaphore.js';
+import { HOUR_MS } from '#lib/time/units.js';
 import { headerOf } from '../../../../../test/support/foreign-record.js';
-import { folderOf, HOUR_MS, hourOf } from '../../domain/layout.js';
+import { folderOf, hourOf } from '../../domain/layout.js';
 import { floorOf } from '../../domain/progress.js';
 import { SpoolFailed } from '../../domain/writer.errors.js';
 import { until, WriterSimulation, type Step } from './testing/writer-simulation.js';

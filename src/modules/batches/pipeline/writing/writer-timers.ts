@@ -1,4 +1,5 @@
-import { HOUR_MS, hourOf } from '../../domain/layout.js';
+import { HOUR_MS } from '#lib/time/units.js';
+import { hourOf } from '../../domain/layout.js';
 import type { BatchBuilder } from './batch-builder.js';
 import { checkPosition } from './check-position.js';
 import { Fenced, type OwnedPartition } from './owned-partition.js';

@@ -1,11 +1,8 @@
-import { Inject, Injectable } from '@nestjs/common';
-import type { ConfigType } from '@nestjs/config';
+import { Injectable } from '@nestjs/common';
 
 import type { Reencryption, ReencryptionRequest } from '#kafka/contracts/encryption.contracts.js';
 import { withCredentials } from '#kits/file-settings/domain/files-definition.js';
-import { keysConfig } from '#lib/config/keys.config.js';
 import { Cipher, type Reencrypted } from '#lib/encryption/cipher.js';
-import { keyRingOf } from '#lib/encryption/key-ring.js';
 import { reencryptRows, type EncryptedRows } from '#lib/encryption/reencrypt-rows.js';
 import type { Job, JobDefinition } from '../../domain/jobs/job.js';
 import { ExportStore } from '../../persistence/jobs/export.store.js';
@@ -13,14 +10,10 @@ import { ExportStore } from '../../persistence/jobs/export.store.js';
 /** Encrypts the credentials of exports with the writing key. Ended ones too: they can be retried. */
 @Injectable()
 export class ReencryptJobs implements EncryptedRows<Job> {
-  private readonly cipher: Cipher;
-
   constructor(
-    @Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>,
+    private readonly cipher: Cipher,
     private readonly store: ExportStore,
-  ) {
-    this.cipher = new Cipher(...keyRingOf(keys));
-  }
+  ) {}
 
   async execute({ reencrypt }: ReencryptionRequest): Promise<Reencryption> {
     const { remaining, unreadable } = await reencryptRows(this, reencrypt);

@@ -4,6 +4,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
+import { TRIES_BEFORE_GONE } from '#kafka/client/publish/batch-dispatcher.js';
 import { waitAtMost } from '#lib/async/wait.js';
 import type { Holder } from '#lib/quota/quota.js';
 import { Quotas } from '#lib/quota/quotas.js';
@@ -17,8 +18,6 @@ import { RESERVATION_HEADER } from './reservation-terms.js';
 const FRESH_MS = 1_000;
 const USABLE_MS = 30_000;
 const REFRESH_WAIT_MS = 100;
-/** Brokers learn of a new topic late, so fewer responses without it prove nothing. */
-const TRIES_BEFORE_GONE = 3;
 const RETRY_AFTER_MS = 100;
 /** A record follows its lower bound within seconds. Beyond this size, the event counts as absent. */
 const MAX_SEARCH_BYTES = 256 * 1024 * 1024;

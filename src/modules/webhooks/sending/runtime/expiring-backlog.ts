@@ -3,6 +3,7 @@ import type { KeptRecord } from '#engine/core/checkpoint.js';
 import type { Delivery } from '#engine/core/delivery.js';
 import { RecordMissing } from '#engine/runtime/record-loader.js';
 import type { Subscriber, SubscriberLane } from '#engine/runtime/subscriber.js';
+import { expecting } from '#lib/errors/error-code.js';
 import { msUntilExpiring, NOT_SENT, type Retention } from '../core/expiring-events.js';
 import type { PushServices } from './push-services.js';
 
@@ -119,9 +120,6 @@ export class ExpiringBacklog {
 
   /** @returns undefined if the event is gone already. Its attempt will record the gap. */
   private read(owned: SubscriberLane, delivery: Delivery): Promise<KeptRecord | undefined> {
-    return this.webhook.services.records.fromLog(owned, delivery).catch((error: unknown) => {
-      if (error instanceof RecordMissing) return undefined;
-      throw error;
-    });
+    return this.webhook.services.records.fromLog(owned, delivery).catch(expecting(RecordMissing));
   }
 }

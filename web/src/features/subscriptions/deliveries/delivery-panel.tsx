@@ -150,9 +150,7 @@ export function DeliveryPanel({ id, ...props }: Props & { id: string }) {
   if (!subscription)
     return (
       <SidePanel title="Delivery" onClose={onClose}>
-        <Loaded query={query} what="the subscription">
-          {() => null}
-        </Loaded>
+        <Loaded query={query} what="the subscription" />
       </SidePanel>
     );
   if (subscription.kind === 'webhook')

@@ -1,6 +1,6 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useId } from 'react';
-import { api } from '../../../api/client';
+import { reading } from '../../../api/client';
 import { Checkbox, Failure, Panel } from '../../../components';
 import { useDebounced } from '../../../hooks/use-debounced';
 import { useSetParams } from '../../../hooks/use-param';
@@ -14,7 +14,7 @@ function TopicSuggestions({ id, typed }: { id: string; typed?: string }) {
   const q = useDebounced(typed?.trim() || undefined);
   const { data, error } = useQuery({
     queryKey: ['topic-suggestions', q],
-    queryFn: ({ signal }) => api('GET', '/v1/topics', { query: { q }, signal }),
+    queryFn: reading('/v1/topics', { query: { q } }),
     placeholderData: keepPreviousData,
   });
   return (

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { api } from '../../../api/client';
+import { reading } from '../../../api/client';
 import { Loaded, Notice, Panel, TextView } from '../../../components';
 
 /** The form that had the focus is gone. */
@@ -10,8 +10,7 @@ const takeFocus = (link: HTMLElement | null) => link?.focus();
 export function NewSecret({ id }: { id: string }) {
   const query = useQuery({
     queryKey: ['new-secret', id],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/subscriptions/{id}/secret', { params: { id }, signal }),
+    queryFn: reading('/v1/subscriptions/{id}/secret', { params: { id } }),
     gcTime: 0,
   });
   return (

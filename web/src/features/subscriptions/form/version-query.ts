@@ -1,12 +1,9 @@
 import { queryOptions } from '@tanstack/react-query';
-import { getWithETag } from '../../../api/client';
+import { getWithETag, type Tagged } from '../../../api/client';
 import type { Subscription } from '../queries';
 
 /** A subscription with the tag for `If-Match`. */
-export interface Version {
-  readonly body: Subscription;
-  readonly etag: string;
-}
+export type Version = Tagged<Subscription>;
 
 /**
  * The present version, never one from an earlier visit.

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import { api, type Schemas } from '../../../api/client';
+import { reading, type Schemas } from '../../../api/client';
 import {
   Icon,
   ListNotice,
@@ -141,8 +141,7 @@ function JobCount({ row, state }: { row: Row; state: 'waiting' | 'running' | 're
   const enabled = row.undelivered !== null && !isNone(row.undelivered);
   const { data, error } = useQuery({
     queryKey: ['delivery', row.uid, 'stats'],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/subscriptions/{id}/stats', { params: { id: row.id }, signal }),
+    queryFn: reading('/v1/subscriptions/{id}/stats', { params: { id: row.id } }),
     enabled,
     refetchInterval: COUNTS_REFRESH_MS,
   });

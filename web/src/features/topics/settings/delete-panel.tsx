@@ -1,7 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { api, hasStatus, needsForce, type Schemas } from '../../../api/client';
-import { Confirm, DialogButton, Panel, type Closable } from '../../../components';
+import { Confirm, confirming, DialogButton, Panel, type Closable } from '../../../components';
 
 interface Props {
   topic: Schemas['TopicView'];
@@ -38,9 +38,7 @@ function DeleteDialog({ topic, etag, onClose }: Props & Closable) {
       action={force ? 'Delete it anyway' : action}
       danger
       mustType={topic.name}
-      busy={deletion.isPending}
-      error={deletion.error}
-      onConfirm={() => deletion.mutate(force)}
+      {...confirming(deletion, force)}
       onClose={onClose}
     >
       <p>{effectOf(topic)}</p>

@@ -1,6 +1,13 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { api, getWithETag, hasStatus, needsForce, type Schemas } from '../../../api/client';
+import {
+  api,
+  getWithETag,
+  hasStatus,
+  needsForce,
+  type Schemas,
+  type Tagged,
+} from '../../../api/client';
 import { Button, Confirm, Failure, Form, Loaded, Notice } from '../../../components';
 import { useLinkedControl } from '../../labels/message';
 import { useChangesCatalog, useTopicName } from '../queries';
@@ -8,10 +15,7 @@ import { DeletePanel } from './delete-panel';
 import { SettingFields } from './setting-fields';
 import { changesOf, draftOf, risksOf, type Draft } from './settings';
 
-interface Stored {
-  body: Schemas['TopicView'];
-  etag: string;
-}
+type Stored = Tagged<Schemas['TopicView']>;
 
 /** Holds only the edits, so that a refresh shows somebody else's change beside them. */
 function useSettings({ body: topic, etag }: Stored) {

@@ -1,14 +1,11 @@
 import { queryOptions } from '@tanstack/react-query';
-import { api, getWithETag, type Schemas } from '../../../api/client';
+import { api, getWithETag, type Schemas, type Tagged } from '../../../api/client';
 
 /** An event type in a list. */
 export type TypeSummary = Schemas['SchemaSummaryView'];
 
 /** An event type with its newest schema, and the tag for `If-Match`. */
-export interface StoredType {
-  body: Schemas['SchemaView'];
-  etag: string;
-}
+export type StoredType = Tagged<Schemas['SchemaView']>;
 
 /** The path of one event type. */
 export const TYPE_PATH = '/v1/topics/{topic}/schemas/{type}';

@@ -1,5 +1,5 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import { api, hasStatus } from '../../../api/client';
+import { api, hasStatus, reading } from '../../../api/client';
 import {
   Badge,
   Confirm,
@@ -70,8 +70,7 @@ function OlderVersion({ newest, version }: { newest: EventType; version: number 
   const { topic, type, uid } = newest;
   const query = useQuery({
     queryKey: ['schema-version', uid, version],
-    queryFn: ({ signal }) =>
-      api('GET', `${TYPE_PATH}/{version}`, { params: { topic, type, version }, signal }),
+    queryFn: reading(`${TYPE_PATH}/{version}`, { params: { topic, type, version } }),
   });
   return (
     <Loaded query={query} what="the version">

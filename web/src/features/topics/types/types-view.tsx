@@ -10,6 +10,7 @@ import {
   type Column,
 } from '../../../components';
 import { useParam } from '../../../hooks/use-param';
+import { mentions } from '../../../lib/search-text';
 import { PanelLink } from '../../events/event-name';
 import { typeCode } from '../example-code';
 import { useChangesCatalog, useTopicName } from '../queries';
@@ -49,9 +50,6 @@ const COLUMNS: Column<TypeSummary>[] = [
   { header: 'Examples', numeric: true, cell: ({ exampleCount }) => exampleCount || NONE },
 ];
 
-const matches = ({ type, description }: TypeSummary, text: string) =>
-  `${type} ${description}`.toLowerCase().includes(text.trim().toLowerCase());
-
 /** The catalogue of a topic's event types. A row opens its examples and schemas. */
 export function TypesView() {
   const topic = useTopicName();
@@ -88,7 +86,7 @@ export function TypesView() {
           <Table
             label="Event types"
             columns={COLUMNS}
-            rows={all.filter((type) => matches(type, q))}
+            rows={all.filter((type) => mentions(type, q))}
             rowKey={({ type }) => type}
             selectedKey={opened}
             empty={empty}

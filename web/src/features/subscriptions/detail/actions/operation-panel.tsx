@@ -2,8 +2,8 @@ import { useQuery } from '@tanstack/react-query';
 import { useEffect, useRef } from 'react';
 import { api, type Schemas } from '../../../../api/client';
 import { Button, Loaded, Notice, Progress } from '../../../../components';
-import { useParam, useSetParams } from '../../../../hooks/use-param';
 import { formatCount, plural } from '../../../../lib/format';
+import { usePanel } from '../../../events/event-name';
 import { nounsOf } from '../../kinds';
 import { REFRESH_MS, useRefresh, useSubscription } from '../use-subscription';
 
@@ -31,10 +31,9 @@ function Patience({ type }: Pick<Operation, 'type'>) {
 
 function Outcome({ operation }: { operation: Operation }) {
   const { type, status, total, delivered, failed } = operation;
-  const setParams = useSetParams();
-  const [cursor] = useParam('cursor');
+  const [, close] = usePanel('operation');
   const hide = (
-    <Button small onClick={() => setParams({ operation: undefined, cursor })}>
+    <Button small onClick={close}>
       Hide
     </Button>
   );

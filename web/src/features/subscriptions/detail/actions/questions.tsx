@@ -1,7 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { api, needsForce } from '../../../../api/client';
-import { Confirm, type Closable } from '../../../../components';
+import { Confirm, confirming, type Closable } from '../../../../components';
 import { plural } from '../../../../lib/format';
 import { subscriptionQuery } from '../../queries';
 import { subjectOf } from '../../title';
@@ -28,9 +28,7 @@ export function DeleteDialog({ onClose }: Closable) {
       action={force ? 'Delete it anyway' : 'Delete the subscription'}
       danger
       mustType={queue?.consumerGroup ?? id}
-      busy={remove.isPending}
-      error={remove.error}
-      onConfirm={() => remove.mutate(force)}
+      {...confirming(remove, force)}
       onClose={onClose}
     >
       <p>

@@ -1,17 +1,9 @@
-import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, type Schemas } from '../../../../api/client';
-import {
-  Button,
-  Confirm,
-  DateTimeField,
-  Notice,
-  SelectField,
-  type Closable,
-} from '../../../../components';
+import { Confirm, DateTimeField, Notice, SelectField, type Closable } from '../../../../components';
 import { fromLocalInput, plural, toLocalInput } from '../../../../lib/format';
 import { useSubscription } from '../use-subscription';
-import { isOutdated, useOperation } from './use-operation';
+import { usePreview } from './use-preview';
 
 type Preview = Schemas['ResendPreviewView'];
 type Draft = Record<'from' | 'to', string> & { topic?: string };
@@ -53,29 +45,19 @@ export function ResendDialog({ onClose }: Closable) {
   const [from, to] = [fromLocalInput(draft.from), fromLocalInput(draft.to)];
   const post = (body: Schemas['ResendRangeBody']) =>
     api('POST', '/v1/subscriptions/{id}/resend-range', { params: { id }, body });
-  const resend = useOperation(
-    (confirmation: string) => post({ confirmation }) as Promise<Schemas['OperationView']>,
-    onClose,
-  );
   const range = from && to ? { from: { time: from }, to: { time: to } } : undefined;
-  const dryRun = useMutation({
-    mutationFn: () => post({ ...range, topic: draft.topic, dryRun: true }) as Promise<Preview>,
-    onMutate: resend.reset,
-  });
-  const preview = isOutdated(resend.error) ? undefined : dryRun.data;
+  const choice: Schemas['ResendRangeBody'] | undefined = range && { ...range, topic: draft.topic };
+  const { preview, confirm, button, reset } = usePreview<Preview>(post, choice, onClose);
   function change(part: Partial<Draft>) {
     setDraft({ ...draft, ...part });
-    dryRun.reset();
+    reset();
   }
   return (
     <Confirm
       title="Resend a period"
       action="Resend these events"
       disabled={!preview || (preview.isExact && preview.total === 0)}
-      busy={resend.busy}
-      error={dryRun.error ?? resend.error}
-      onConfirm={() => preview && resend.start(preview.confirmation)}
-      onClose={onClose}
+      {...confirm}
     >
       {draft.topic && (
         <SelectField
@@ -92,17 +74,7 @@ export function ResendDialog({ onClose }: Closable) {
         onChange={(value) => change({ from: value })}
       />
       <DateTimeField label="Until" value={draft.to} onChange={(value) => change({ to: value })} />
-      <div className="row">
-        <Button
-          variant={preview ? undefined : 'primary'}
-          disabled={!range}
-          busy={dryRun.isPending || resend.busy}
-          onClick={() => dryRun.mutate()}
-        >
-          Preview
-        </Button>
-        <span className="muted small">A preview changes nothing.</span>
-      </div>
+      {button}
       {preview && <ResendPreview {...preview} />}
     </Confirm>
   );

@@ -1,8 +1,6 @@
-import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, type Schemas } from '../../../../api/client';
 import {
-  Button,
   Confirm,
   JsonEditor,
   SelectField,
@@ -13,8 +11,9 @@ import { fromLocalInput, toLocalInput } from '../../../../lib/format';
 import { readJson } from '../../../../lib/json';
 import { useSubscription } from '../use-subscription';
 import { SeekPreview } from './seek-preview';
-import { isOutdated, useOperation } from './use-operation';
+import { usePreview } from './use-preview';
 
+type Preview = Schemas['SeekPreviewView'];
 type Draft = Record<'position' | 'time' | 'offsets', string> & { topic?: string };
 
 const HOUR_MS = 3_600_000;
@@ -74,19 +73,11 @@ export function SeekDialog({ onClose }: Closable) {
   const to = targetOf(draft);
   const post = (body: Schemas['SeekBody']) =>
     api('POST', '/v1/subscriptions/{id}/seek', { params: { id }, body });
-  const seek = useOperation(
-    (confirmation: string) => post({ confirmation }) as Promise<Schemas['StartedSeekView']>,
-    onClose,
-  );
-  const dryRun = useMutation({
-    mutationFn: () =>
-      post({ to, topic: draft.topic, dryRun: true }) as Promise<Schemas['SeekPreviewView']>,
-    onMutate: seek.reset,
-  });
-  const preview = isOutdated(seek.error) ? undefined : dryRun.data;
+  const choice: Schemas['SeekBody'] | undefined = to && { to, topic: draft.topic };
+  const { preview, confirm, button, reset } = usePreview<Preview>(post, choice, onClose);
   function change(part: Partial<Draft>) {
     setDraft({ ...draft, ...part });
-    dryRun.reset();
+    reset();
   }
   return (
     <Confirm
@@ -94,10 +85,7 @@ export function SeekDialog({ onClose }: Closable) {
       action="Move to these offsets"
       danger={preview?.partitions.some((each) => each.to > each.from)}
       disabled={!preview}
-      busy={seek.busy}
-      error={dryRun.error ?? seek.error}
-      onConfirm={() => preview && seek.start(preview.confirmation)}
-      onClose={onClose}
+      {...confirm}
     >
       {draft.topic && (
         <SelectField
@@ -109,17 +97,7 @@ export function SeekDialog({ onClose }: Closable) {
         />
       )}
       <TargetFields draft={draft} change={change} />
-      <div className="row">
-        <Button
-          variant={preview ? undefined : 'primary'}
-          disabled={!to}
-          busy={dryRun.isPending || seek.busy}
-          onClick={() => dryRun.mutate()}
-        >
-          Preview
-        </Button>
-        <span className="muted small">A preview changes nothing.</span>
-      </div>
+      {button}
       {preview && <SeekPreview partitions={preview.partitions} />}
     </Confirm>
   );

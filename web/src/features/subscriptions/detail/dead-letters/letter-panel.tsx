@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { api, hasStatus, type Schemas } from '../../../../api/client';
+import { hasStatus, reading, type Schemas } from '../../../../api/client';
 import {
   Chip,
   deleteAction,
@@ -98,12 +98,10 @@ export function LetterPanel(props: Closable & { id: string }) {
   const [messageId = '', place] = props.id.split('~');
   const query = useQuery({
     queryKey: ['letter', uid, props.id],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/subscriptions/{id}/dead-letters/{messageId}', {
-        params: { id, messageId },
-        query: readPlace(place),
-        signal,
-      }),
+    queryFn: reading('/v1/subscriptions/{id}/dead-letters/{messageId}', {
+      params: { id, messageId },
+      query: readPlace(place),
+    }),
     gcTime: 0,
   });
   const letter = query.data;

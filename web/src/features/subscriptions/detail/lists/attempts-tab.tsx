@@ -12,13 +12,13 @@ import {
 import { useDebounced } from '../../../../hooks/use-debounced';
 import { useSetParams } from '../../../../hooks/use-param';
 import { fromLocalInput, toLocalInput } from '../../../../lib/format';
+import { MESSAGE_ID } from '../../../../lib/search-text';
 import { attemptColumns, attemptKey, type Attempt } from '../../deliveries/delivery-table';
 import { useSubscription } from '../use-subscription';
 import { List, useList } from './list';
 import { NoAttempts } from './no-attempts';
 
 const route = getRouteApi('/app/subscriptions/$id/attempts');
-const MESSAGE_ID = /^msg_[a-z2-7]{26}$/;
 
 function Filters() {
   const { kind } = useSubscription();

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { api } from '../../../../api/client';
+import { reading } from '../../../../api/client';
 import { keyTextOf } from '../../../events/event-key';
 import { useSession } from '../../../session/session';
 import { useStats, useSubscription } from '../use-subscription';
@@ -19,7 +19,7 @@ export function useBlockingJobs(): { findings: Finding[]; error: Error | null } 
   const request = { params: { id }, query: { state: 'retrying', limit: SEARCHED } } as const;
   const { data: page, error } = useQuery({
     queryKey: ['delivery', uid, 'blocking-jobs'],
-    queryFn: ({ signal }) => api('GET', '/v1/queues/{id}/jobs', { ...request, signal }),
+    queryFn: reading('/v1/queues/{id}/jobs', request),
     enabled,
     refetchInterval: REFRESH_MS,
   });

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { api, type Schemas } from '../../../../api/client';
+import { reading, type Schemas } from '../../../../api/client';
 import {
   Button,
   DialogButton,
@@ -108,8 +108,7 @@ export function FailuresPanel() {
   const request = { params: { id }, query: { limit: 10, cursor } };
   const { data: page, error } = useQuery({
     queryKey: ['delivery', uid, 'failure-groups', cursor],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/subscriptions/{id}/failure-groups', { ...request, signal }),
+    queryFn: reading('/v1/subscriptions/{id}/failure-groups', request),
     refetchInterval: REFRESH_MS,
   });
   if (!page?.data.length && !cursor && !error) return null;

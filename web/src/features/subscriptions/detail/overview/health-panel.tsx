@@ -157,11 +157,7 @@ export function HealthPanel() {
         {stats && <LastFailure stats={stats} />}
       </ul>
       <Failure error={blocking.error} title="Could not load the retrying jobs." />
-      {stats !== null && (
-        <Loaded query={query} what="the progress">
-          {() => null}
-        </Loaded>
-      )}
+      {stats !== null && <Loaded query={query} what="the progress" />}
     </Panel>
   );
 }

@@ -1,6 +1,6 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { api } from '../../../../api/client';
+import { api, reading } from '../../../../api/client';
 import {
   Button,
   Confirm,
@@ -20,8 +20,7 @@ function Secrets() {
   const { id, uid } = useSubscription();
   const query = useQuery({
     queryKey: ['secrets', uid],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/subscriptions/{id}/secret', { params: { id }, signal }),
+    queryFn: reading('/v1/subscriptions/{id}/secret', { params: { id } }),
     // A hidden secret does not stay in the cache.
     gcTime: 0,
   });

@@ -1,5 +1,5 @@
 import { api } from '../../../../api/client';
-import { Button, ConfirmRequest, DialogButton, Failure } from '../../../../components';
+import { Button, ConfirmButton, DialogButton, Failure } from '../../../../components';
 import { CancelJob, RejectJob } from '../../../events/cancel-button';
 import { IfAble } from '../../../session/needs-scope';
 import type { WorkRecord } from '../../deliveries/record';
@@ -51,15 +51,10 @@ export function DeadActions({ which, ...choice }: Choice & { which?: string }) {
 function RunAgain({ job: { partition, offset } }: { job: WorkRecord }) {
   const call = { params: { id: useSubscription().id }, body: { events: [{ partition, offset }] } };
   const send = () => api('POST', '/v1/subscriptions/{id}/resend', call);
-  const ask = (close: () => void) => (
-    <ConfirmRequest title="Run again?" action="Run" send={send} changes="delivery" onClose={close}>
-      <p>A worker gets this job once more.</p>
-    </ConfirmRequest>
-  );
   return (
-    <DialogButton small dialog={ask}>
-      Run again
-    </DialogButton>
+    <ConfirmButton label="Run again" title="Run again?" action="Run" send={send} changes="delivery">
+      <p>A worker gets this job once more.</p>
+    </ConfirmButton>
   );
 }
 

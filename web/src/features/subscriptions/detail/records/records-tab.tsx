@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link, Navigate } from '@tanstack/react-router';
-import { api } from '../../../../api/client';
+import { reading } from '../../../../api/client';
 import { Badge, Empty, Failure, Panel, Tabs, Time } from '../../../../components';
 import { useParam } from '../../../../hooks/use-param';
 import { formatCount } from '../../../../lib/format';
@@ -23,8 +23,7 @@ function useCounts() {
   const { data: stats } = useStats();
   const { data, error } = useQuery({
     queryKey: ['delivery', uid, 'counts'],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/subscriptions/{id}/counts', { params: { id }, signal }),
+    queryFn: reading('/v1/subscriptions/{id}/counts', { params: { id } }),
     enabled: status !== 'broken',
     refetchInterval: REFRESH_MS,
   });

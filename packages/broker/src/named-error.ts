@@ -1,0 +1,4 @@
+/** Base of errors whose `name` is that of their class. */
+export abstract class NamedError extends Error {
+  override readonly name = this.constructor.name;
+}

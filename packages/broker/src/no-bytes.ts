@@ -1,0 +1,2 @@
+/** For a field of bytes that is empty. */
+export const NOTHING = Buffer.alloc(0);
