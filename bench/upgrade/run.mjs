@@ -17,7 +17,7 @@ import { Application, until } from './application.mjs';
 import { checkHistory, customers, otherWork, startLoad } from './work.mjs';
 
 const LOAD_MS = 5_000;
-/** Holds a migration after it has created the webhooks' breakers, and before its commit. */
+/** Holds a migration of the webhooks' tables before its commit. */
 const HOLD_MIGRATION = `
   CREATE FUNCTION hold() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN
     IF current_schema() = 'webhooks' AND to_regclass('breakers') IS NOT NULL
@@ -28,7 +28,7 @@ const HOLD_MIGRATION = `
 const { values, positionals } = parseArgs({
   options: {
     customers: { type: 'string', default: '2000' },
-    from: { type: 'string', default: '14df03162' },
+    from: { type: 'string', default: '1ae272b7a' },
   },
   allowPositionals: true,
 });

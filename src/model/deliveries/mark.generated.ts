@@ -38,7 +38,7 @@ const MAX_ENTRIES_LENGTH = 3_950;
 const FORM = /^millrace1 ([qk]) ([w-]) (\w*) (\w+) (\w*) (\w+) (\w+) ([\w.,]*) /;
 
 const short = (value: number | undefined): string => value?.toString(36) ?? '';
-const long = (text: string): number => Number.parseInt(text, 36);
+export const long = (text: string): number => Number.parseInt(text, 36);
 
 /** The lowest 24 bits of FNV-1a, as Millrace computes them. A missing key counts as an empty one. */
 export function hashOf(key: Uint8Array | null): number {

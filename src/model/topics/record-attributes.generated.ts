@@ -30,9 +30,9 @@ interface PlainRecord {
 type Headers = readonly { readonly name: string; readonly value: Buffer }[];
 
 const TEXT = /^[^\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]{1,256}$/u;
-const EVENT_FORMAT = /^\s*application\/cloudevents/i;
+export const EVENT_FORMAT = /^\s*application\/cloudevents/i;
 /** Confluent's serializers put a zero byte and a schema's id before the payload. */
-const FRAME_BYTES = 5;
+export const FRAME_BYTES = 5;
 
 /** Whether a record's headers say nothing of a CloudEvent. */
 export const isPlain = (headers: Headers): boolean =>

@@ -7,7 +7,7 @@ import type { WebhookPayload } from '#model/subscriptions/webhook-settings.js';
 import { confidentialParts, confidentialTexts } from '../domain/hidden-values.js';
 
 /** The sender's name in requests (RFC 9110, section 10.1.5), with the version from package.json. */
-const userAgent = 'Millrace/0.5.0';
+const userAgent = 'Millrace/0.6.0';
 
 /** Where and how to send a subscription's webhooks. */
 export interface WebhookTargetSettings {
