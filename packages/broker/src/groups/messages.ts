@@ -70,8 +70,6 @@ export type Reply<T> = (result: T) => void;
 /** The states of a group in Kafka. */
 export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
 
-/** The bytes of a missing assignment, or of missing metadata. */
-
 /** The reply to a rejected join. */
 export function failedJoin(errorCode: ErrorCode, memberId: string): JoinResult {
   return {

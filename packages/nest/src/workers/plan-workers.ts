@@ -64,7 +64,8 @@ export const isSame = (one: Marked<unknown>, other: Marked<unknown>): boolean =>
   one.identity === other.identity && one.method === other.method;
 
 function adviceFor(one: Method, other: Method): string {
-  if (one.instance.constructor === other.instance.constructor && one.mark === other.mark)
+  const isOneMark = one.method === other.method && one.mark === other.mark;
+  if (one.instance.constructor === other.instance.constructor && isOneMark)
     return `${one.name} has two instances. Provide only one.`;
   return idsOf(one) === idsOf(other)
     ? "Give each its own `type`, as in { type: 'welcome' }. A filter applies to the whole queue."

@@ -84,6 +84,10 @@ export class Readers implements OnModuleDestroy {
     ];
   }
 
+  get count(): number {
+    return this.open.size + this.ofTopics.size;
+  }
+
   /** @throws TooManyReaders, ShuttingDown, DatabaseUnavailable */
   async start(options: OpenOptions): Promise<Reader> {
     const { topic, keyUid, startingPoint, resumeId } = options;
