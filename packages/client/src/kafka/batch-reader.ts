@@ -41,7 +41,7 @@ export class BatchReader extends KafkaReader<LocalBatch> {
       next = next.filter((each) => this.#mayRun(records!, records!.lineOf(each)));
     next.length = Math.min(halving.sizeOf(next), rules.maxSize);
     if (records === undefined || next.length === 0) return this.#noteIdle();
-    const began = rules.isolation.begin();
+    const began = rules.isolation.begin(next[0]!);
     const call = new LocalBatch(this.caller, partition, next, rules.autoResolves, {
       onDone: (done) => {
         rules.isolation.succeeded(done, began);

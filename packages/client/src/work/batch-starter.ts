@@ -92,7 +92,7 @@ export class BatchStarter<Data> {
   #call(batch: Job<Data>[], halving: Halving, onEnd: () => void): void {
     const { state, isolation } = this;
     const { lease, receiver } = batch.at(-1)!;
-    const [startedAt, aborter] = [isolation.begin(), new AbortController()];
+    const [startedAt, aborter] = [isolation.begin(batch[0]!.message), new AbortController()];
     const done: QueueMessage[] = [];
     let unlisten: (() => void) | undefined;
     const settle = (at: number, settlement: Settlement): void => {

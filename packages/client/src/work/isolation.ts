@@ -13,6 +13,8 @@ export interface Place {
 /** So many suspects of a partition are remembered. One that is forgotten is only searched for again. */
 const MOST_SUSPECTS = 5_000;
 const MOST_LISTED = 50;
+/** Replaces a suspect's time once it has been tried again after another record's success. */
+const TRIED_AFTER_SUCCESS = -1;
 /** So many failures in a row look like an outage, which is for the queue's circuit breaker. */
 export const MOST_IN_A_ROW = 5;
 
@@ -34,8 +36,12 @@ export class Isolation {
   /** By partition and offset: when a record first failed alone. */
   readonly #suspects = new Map<number, Map<number, number>>();
 
-  /** Call it before each call. @returns its start, for `succeeded` */
-  begin(): number {
+  /** Call it before each call, with the first record. @returns its start, for `succeeded` */
+  begin({ partition, offset }: Place): number {
+    const suspects = this.#suspects.get(partition);
+    // Not at the call's end: it may have failed just before an outage ended.
+    if (suspects && suspects.get(offset)! < this.#workedAt)
+      suspects.set(offset, TRIED_AFTER_SUCCESS);
     return ++this.#clock;
   }
 
@@ -65,10 +71,10 @@ export class Isolation {
     if (!suspects.has(offset)) {
       [this.limit, this.#sinceFailure] = [Math.max(1, this.#sinceFailure), 0];
       if (suspects.size === MOST_SUSPECTS) suspects.delete(suspects.keys().next().value!);
-      this.#suspects.set(partition, suspects.set(offset, this.begin()));
+      this.#suspects.set(partition, suspects.set(offset, ++this.#clock));
     }
     if (settlement.verb !== 'nack') return settlement;
-    const isBad = isKnown || suspects.get(offset)! < this.#workedAt;
+    const isBad = isKnown || suspects.get(offset) === TRIED_AFTER_SUCCESS;
     if (isBad) return settlement;
     this.inARow += 1;
     const isListed = this.unproven.some(

@@ -88,13 +88,19 @@ export class QueueBreaker {
     this.follow(mono);
   }
 
+  /** Notes an attempt's start. A success that is reported later may follow the end of an outage. */
+  started(job: QueueDelivery): void {
+    job.startedAfterSuccess = (job.inDoubtSince ?? Infinity) < this.streak.workedAt;
+  }
+
   /**
-   * Whether a nack with `mayBeOutage` is free. That ends once a job that started after the first such
-   * nack has succeeded. A job that has used an attempt, or was a dead letter, is known to be bad.
+   * Whether a nack with `mayBeOutage` is free. That ends with the first attempt after the success of a
+   * job that started after the first such nack. A job that has used an attempt, or was a dead letter,
+   * is known to be bad.
    */
   excuses(job: QueueDelivery, now: number): boolean {
     if (job.attempts > 0) return false;
-    if (job.inDoubtSince !== undefined) return job.inDoubtSince >= this.streak.workedAt;
+    if (job.inDoubtSince !== undefined) return !job.startedAfterSuccess;
     if (job.operationId !== null && !job.isResend) return false;
     // Another process's clock may be ahead, but the successes that are known now came earlier.
     job.inDoubtSince = Math.max(now, this.streak.workedAt);

@@ -64,6 +64,8 @@ export class QueueDelivery extends Delivery {
   unhandledSince: number | undefined = undefined;
   /** When a nack first said that its failure may be an outage, in Unix milliseconds. */
   inDoubtSince: number | undefined = undefined;
+  /** Whether its running attempt began after a success had ended that doubt. */
+  startedAfterSuccess = false;
   /** When it first failed, in Unix milliseconds. Its row has only the start of that attempt. */
   firstFailedAt: number | undefined = undefined;
   /** The end of the backoff that its running attempt has cut short. See `JobOutcomes.retryEarly`. */

@@ -164,6 +164,7 @@ export class JobChooser {
 
   private start(leases: LaneLeases, job: QueueDelivery, mono: number, isProbe = false): void {
     job.startedAt = mono;
+    this.queue.breaker.started(job);
     // Without `maxAttempts`, or in an outage, only retention ends a failing job. So even a retry
     // must check that its event is still in the log.
     leases.owned.dropStaleRecord(job, mono, isProbe || this.queue.policy.maxAttempts === Infinity);

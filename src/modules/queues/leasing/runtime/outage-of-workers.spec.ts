@@ -270,9 +270,24 @@ describe('a nack that may be an outage', () => {
       await one.restart();
       const before = one.tried.length;
       await pass(MINUTE_MS);
-      expect([one.tried.slice(before), one.dead]).toEqual([[0], [0]]);
+      // The new owner may lease it once before it has read of the success.
+      expect([one.tried.length - before <= 2, one.dead]).toEqual([true, [0]]);
     },
   );
+
+  it('blames no job whose attempt began before the success that ends an outage', async () => {
+    const one = await start('ab', { maxAttempts: 1, breakerThreshold: 100 });
+    one.handle = () => DOUBT;
+    await eventually(() => one.work(), Boolean);
+    one.queue.now += MINUTE_MS;
+    // The ack is settled before the nack, whichever job comes first.
+    one.handle = () => (one.tried.length === 2 ? ACK : DOUBT);
+    await one.work();
+    expect(one.tried.toSorted()).toEqual([0, 0, 1, 1]);
+    one.handle = () => ACK;
+    await pass(2 * MINUTE_MS);
+    expect([one.succeeded.toSorted(), one.dead]).toEqual([[0, 1], []]);
+  });
 
   it('keeps the time of its first failure while it is only in Postgres', async () => {
     const one = await start(distinct(4), { maxAttempts: 1, backoffSeconds: [600] });

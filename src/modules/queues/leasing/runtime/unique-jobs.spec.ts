@@ -191,6 +191,10 @@ describe('delayed unique jobs', () => {
   async function cancelTogether(offsets: readonly number[]) {
     const { owner, records, store } = run.simulation;
     const merges = jest.spyOn(owner.subscriber.cancellations['duplicates'], 'mergeKey');
+    // Otherwise a late call would wait there for the first read, which waits for that call.
+    const { reading } = owner.subscriber.cancellations;
+    await reading.readAll();
+    jest.spyOn(reading, 'readAll').mockResolvedValue();
     const { linesOf } = store;
     // The first read lasts until all calls have arrived.
     const reads = jest.spyOn(store, 'linesOf').mockImplementation(async (...query) => {
