@@ -4,7 +4,7 @@
  */
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { access, copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { access, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -117,6 +117,9 @@ async function condaPrograms(wanted) {
 /** A folder whose `node_modules` has these packages, each given as `name@version`. */
 export const npmPackages = (...packages) =>
   once(packages[0], async (folder) => {
+    // npm would keep the half-unpacked packages of an interrupted download.
+    for (const name of ['node_modules', 'package-lock.json'])
+      await rm(join(folder, name), { recursive: true, force: true });
     await writeFile(join(folder, 'package.json'), '{"private":true}\n');
     const options = { cwd: folder, env: downloadEnvironment() };
     await run('npm', ['install', '--no-audit', '--no-fund', ...packages], options);
