@@ -195,7 +195,7 @@ function logReports(broker: ChildProcess, log: PlatformLog): void {
     if (typeof message !== 'object') return;
     if ('listenerFailure' in message)
       log.error(`The embedded broker: ${String(message.listenerFailure)}`);
-    // What it rejects or forgets at its limits.
+    // The broker reports when a limit makes it reject a request or forget an entry.
     if ('limit' in message) log.warn(`The embedded broker: ${String(message.limit)}`);
     // The client cannot know why the broker closes its connections.
     if ('missingLogin' in message)

@@ -251,11 +251,12 @@ describe('a nack that may be an outage', () => {
   const only = (good: number) => (offset: number) => (offset === good ? ACK : DOUBT);
 
   it.each([
-    ['its backoff', DOUBT],
-    ['a delay', { ...DOUBT, delayMs: 25_000 }],
+    // Its retry is due at the restart, before the new owner has read of the success.
+    ['its backoff', DOUBT, [0, 0]],
+    ['a delay', { ...DOUBT, delayMs: 25_000 }, [0]],
   ])(
     'uses no attempt with %s until a later job has succeeded, through restarts',
-    async (_, nack) => {
+    async (_, nack, tries) => {
       const one = await start('ab', { maxAttempts: 1 });
       // This job has started before the first failure, so it proves nothing.
       one.handle = (offset) => (offset === 0 ? nack : ACK);
@@ -270,8 +271,7 @@ describe('a nack that may be an outage', () => {
       await one.restart();
       const before = one.tried.length;
       await pass(MINUTE_MS);
-      // The new owner may lease it once before it has read of the success.
-      expect([one.tried.length - before <= 2, one.dead]).toEqual([true, [0]]);
+      expect([one.tried.slice(before), one.dead]).toEqual([tries, [0]]);
     },
   );
 
